@@ -74,6 +74,8 @@ class RpcPermissionsTest {
           "raft.snapshot",
           "raft.term",
           "raft.read",
+          "raft.health",
+          "raft.state",
           "cluster.report",
           "cluster.promise",
           "cluster.release",

@@ -3,17 +3,37 @@ package org.consulkv.consensus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.ports.ServerCondition;
 
-/// Log entries that may have been acknowledged are damaged or missing. Starting would lose them, so
-/// an operator has to decide.
+/// Files that may have had acknowledged entries are damaged or missing. A server of a cluster
+/// fetches the state from the leader; for a sole voter, an operator has to decide.
 public final class DamagedLogException extends IOException {
   private static final String WHAT_TO_DO =
       " Acknowledged writes may be lost, so this node does not start. Restore the data directory,"
           + " or this file, from a backup; or move the data directory away and start with an empty"
           + " one, to be filled by the other servers or by `consul snapshot restore`.";
 
-  private DamagedLogException(String message) {
-    super(message);
+  private final ServerCondition.Cause kind;
+  private final String damage;
+
+  private DamagedLogException(String damage) {
+    this(ServerCondition.Cause.DAMAGED_FILES, damage);
+  }
+
+  private DamagedLogException(ServerCondition.Cause kind, String damage) {
+    super(damage + "." + WHAT_TO_DO);
+    this.kind = kind;
+    this.damage = damage;
+  }
+
+  /// Describes the damage, without the advice for a server that does not start.
+  ServerCondition condition() {
+    return new ServerCondition(kind, Ascii.lower(damage.substring(0, 1)) + damage.substring(1));
+  }
+
+  static DamagedLogException diverged(String detail) {
+    return new DamagedLogException(ServerCondition.Cause.DIVERGED_STATE, detail);
   }
 
   /// @param entry index of the first unreadable entry, counted from 0 as in Ratis; the message
@@ -22,11 +42,10 @@ public final class DamagedLogException extends IOException {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The log file %s is damaged: %s; entry %d and later ones cannot be read.%s",
+            "The log file %s is damaged: %s; entry %d and later ones cannot be read",
             file,
             damage,
-            entry + 1,
-            WHAT_TO_DO));
+            entry + 1));
   }
 
   /// @param first index of the first missing entry, counted from 0
@@ -35,44 +54,39 @@ public final class DamagedLogException extends IOException {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The log lacks the entries %d to %d before %s.%s",
+            "The log lacks the entries %d to %d before %s",
             first + 1,
             last + 1,
-            file,
-            WHAT_TO_DO));
+            file));
   }
 
   static DamagedLogException missingLog(Path snapshot) {
     return new DamagedLogException(
-        String.format(
-            Locale.ROOT, "The log after the snapshot %s is missing.%s", snapshot, WHAT_TO_DO));
+        String.format(Locale.ROOT, "The log after the snapshot %s is missing", snapshot));
   }
 
   static DamagedLogException vote(Path file) {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The file %s is missing or damaged: this server does not know how it voted.%s",
-            file,
-            WHAT_TO_DO));
+            "The file %s is missing or damaged: this server does not know how it voted",
+            file));
   }
 
   static DamagedLogException members(Path file) {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The file %s is damaged: this server does not know the members of the cluster.%s",
-            file,
-            WHAT_TO_DO));
+            "The file %s is damaged: this server does not know the members of the cluster",
+            file));
   }
 
   static DamagedLogException snapshot(Path file, String damage) {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The snapshot %s cannot be used: %s. The log no longer has its entries.%s",
+            "The snapshot %s cannot be used: %s. The log no longer has its entries",
             file,
-            damage,
-            WHAT_TO_DO));
+            damage));
   }
 }

@@ -3,24 +3,53 @@ package org.consulkv.consensus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.consulkv.base.file.DurableFiles;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.SystemClock;
+import org.jspecify.annotations.Nullable;
 
-/// The files of one server: log segments and snapshots.
+/// The files of one server: log segments, snapshots, and the records of their damage.
 ///
-/// Threading: may be used only while Ratis is stopped, except for [#snapshots].
+/// Threading: files may be changed only while Ratis is stopped, except through [#snapshots] and
+/// [#quarantine]. Thread-safe otherwise.
 final class LogDirectory {
   private static final TermIndex NONE = TermIndex.valueOf(0, -1);
 
+  /// Has the term up to which this server may have lost acknowledged entries.
+  private static final String DOUBT_FILE = "doubt";
+
+  /// Exists while the state differs from that of the majority.
+  private static final String DIVERGED_FILE = "diverged";
+
+  private static final String TERM = "term";
+
   private final RatisLogConfig config;
+  private final Path group;
+  private final Quarantine quarantine;
   private final Path current;
   private final LogFiles segments;
   private final SnapshotFiles snapshots;
   private final RaftMetadataBackup metadata;
+  private volatile @Nullable String divergence;
+
+  /// The result of a check.
+  ///
+  /// @param doubtTerm see [Assurance#doubtTerm]
+  record Checked(LogFiles.Range log, long doubtTerm, LogProgress progress) {}
 
   LogDirectory(RatisLogConfig config) {
     this.config = config;
-    Path group = RatisNode.groupDirectory(config.directory());
+    this.group = RatisNode.groupDirectory(config.directory());
+    this.quarantine = new Quarantine(config.directory(), new SystemClock());
     this.current = group.resolve("current");
     this.segments = new LogFiles(current);
     this.snapshots = new SnapshotFiles(RatisStateMachine.snapshotDirectory(group));
@@ -35,23 +64,142 @@ final class LogDirectory {
     return segments;
   }
 
-  /// Truncates an unfinished write at the end of the log, verifies the rest, and restores the vote
-  /// and the members.
+  Quarantine quarantine() {
+    return quarantine;
+  }
+
+  RaftMetadataBackup metadata() {
+    return metadata;
+  }
+
+  /// Verifies the log, restores the vote and the members, and cuts a damaged end. A server of a
+  /// cluster first records that the end may have been acknowledged.
   ///
-  /// @throws DamagedLogException if entries are damaged or missing that may have been acknowledged
-  LogFiles.Range check() throws IOException {
+  /// @throws DamagedLogException if there is other damage
+  Checked check() throws IOException {
+    completeReplacement();
+    requireNotDiverged();
     List<SnapshotFiles.Snapshot> onDisk = snapshots.newestFirst();
     if (!onDisk.isEmpty() && !Files.isDirectory(current)) {
       throw DamagedLogException.missingLog(onDisk.getFirst().file());
     }
     new SnapshotReceiver(snapshots).discardUnfinished(onDisk.isEmpty() && segments.isEmpty());
     TermIndex newest = onDisk.isEmpty() ? NONE : onDisk.getFirst().at();
-    LogFiles.Range log = segments.check(newest.getIndex());
+    boolean shared = hasOtherVoters();
+    LogProgress progress = LogProgress.read(group);
+    // Without a record of its progress, every entry may have been synced.
+    LogFiles.Range log =
+        segments.check(
+            newest.getIndex(),
+            shared && progress.committed() >= 0 ? progress.committed() : Long.MAX_VALUE);
     metadata.restore(log.first(), log.last(), Math.max(log.term(), newest.getTerm()));
     if (onDisk.isEmpty() && !RatisPeers.storedVoters(current).isEmpty()) {
       segments.requireAny();
     }
-    return log;
+    long last = Math.max(log.last(), newest.getIndex());
+    long doubtTerm =
+        shared ? doubt(log.torn().isPresent() || last < progress.committed(), last) : 0;
+    if (log.torn().isPresent()) {
+      LogFiles.cut(log.torn().get());
+    }
+    return new Checked(
+        log, doubtTerm, new LogProgress(Math.min(last, progress.committed()), progress.ledTerm()));
+  }
+
+  /// Returns the term of the doubt, and raises it if entries after `last` or its own record are
+  /// lost.
+  private long doubt(boolean lostEnd, long last) throws IOException {
+    long membersIndex = metadata.members().map(LogEntryProto::getIndex).orElse(-1L);
+    if (lostEnd && membersIndex > last + 1) {
+      // While it caught up, this server would count the votes of earlier members.
+      throw DamagedLogException.missing(current, last + 1, membersIndex);
+    }
+    Path file = group.resolve(DOUBT_FILE);
+    Optional<Long> stored =
+        CheckedProperties.read(file).map(values -> values.get(TERM)).map(Long::valueOf);
+    if (!lostEnd && (stored.isPresent() || Files.notExists(file))) {
+      return stored.orElse(0L);
+    }
+    long term =
+        metadata
+            .term()
+            .orElseThrow(
+                () -> DamagedLogException.vote(current.resolve(RaftMetadataBackup.VOTE_FILE)));
+    DurableFiles.write(file, CheckedProperties.encode(Map.of(TERM, Long.toString(term))));
+    return term;
+  }
+
+  /// Makes all checks fail until the files are replaced. The next check stores this.
+  void diverged(String detail) {
+    divergence = detail;
+  }
+
+  private void requireNotDiverged() throws IOException {
+    Path file = group.resolve(DIVERGED_FILE);
+    String detail = divergence;
+    if (detail != null && Files.notExists(file)) {
+      DurableFiles.write(file, detail + "\n");
+    }
+    if (detail != null || Files.exists(file)) {
+      throw DamagedLogException.diverged(
+          detail == null
+              ? "The state differs from that of the majority, as recorded in " + file
+              : detail);
+    }
+  }
+
+  /// Accepts the loss of the end of the log, because the operator recovers the cluster from it.
+  void forgetDoubt() throws IOException {
+    DurableFiles.delete(group.resolve(DOUBT_FILE));
+    LogProgress.delete(group);
+  }
+
+  /// The directory in which a repair assembles the new files.
+  static Path replacement(Path logDirectory) {
+    return logDirectory.resolve("replacement");
+  }
+
+  /// Returns [#replacement], without the remains of an earlier attempt.
+  Path newReplacement() throws IOException {
+    completeReplacement();
+    DurableFiles.createDirectories(group);
+    return replacement(config.directory());
+  }
+
+  /// Sets all files aside, and returns where. The next check puts the replacement in their place.
+  Path replace() throws IOException {
+    Path aside = quarantine.newFolder();
+    Files.move(group, aside.resolve("log"), StandardCopyOption.ATOMIC_MOVE);
+    divergence = null;
+    return aside;
+  }
+
+  /// A replacement is complete if the old files are gone, also after a crash.
+  private void completeReplacement() throws IOException {
+    Path replacement = replacement(config.directory());
+    if (Files.exists(replacement) && Files.notExists(group)) {
+      Files.move(replacement, group, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.syncDirectory(config.directory());
+    } else if (Files.exists(group)) {
+      deleteTree(replacement);
+    }
+  }
+
+  /// The stored members; empty if there are none, or they are unreadable.
+  List<Peer> peers() {
+    return metadata
+        .members()
+        .map(LogProtoUtils::toRaftConfiguration)
+        .map(RatisPeers::peers)
+        .orElse(List.of());
+  }
+
+  /// Whether other servers have a copy of the log. Works with damaged files.
+  boolean hasOtherVoters() {
+    List<Peer> stored = peers();
+    return stored.isEmpty()
+        ? !config.startsAsSoleVoter()
+        : stored.stream().anyMatch(peer -> peer.voter() && !peer.id().equals(config.id()));
   }
 
   /// To be called after damaged snapshots were set aside.
@@ -65,5 +213,18 @@ final class LogDirectory {
   boolean isSoleVoter() throws IOException {
     List<String> stored = RatisPeers.storedVoters(current);
     return stored.isEmpty() ? config.startsAsSoleVoter() : stored.equals(List.of(config.id()));
+  }
+
+  static void deleteTree(Path folder) throws IOException {
+    if (!Files.exists(folder)) {
+      return;
+    }
+    List<Path> contents;
+    try (Stream<Path> files = Files.walk(folder)) {
+      contents = files.sorted(Comparator.reverseOrder()).toList();
+    }
+    for (Path file : contents) {
+      Files.deleteIfExists(file);
+    }
   }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// write reached the disk only in part. Here, an unfinished write at the end is truncated and
 /// damage before intact entries is an error.
 ///
-/// Threading: may be used only while Ratis is stopped.
+/// Threading: may be used only while Ratis is stopped, except for [#segments].
 final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
@@ -35,21 +35,28 @@ final class LogFiles {
   ///
   /// @param first index of the first entry; `last + 1` if there is none
   /// @param term of the last entry; 0 if there is none
-  record Range(long first, long last, long term) {}
+  /// @param torn damage after the last entry, which [#cut] removes
+  record Range(long first, long last, long term, Optional<TornEnd> torn) {}
 
-  /// Truncates an unfinished write at the end and verifies the rest.
+  /// Damage that may be an unfinished write.
+  record TornEnd(Path file, long intactBytes, String damage) {}
+
+  /// Verifies the log.
   ///
   /// @param snapshotIndex the last entry that a snapshot covers, or -1; earlier entries may be
   ///   missing
-  /// @throws DamagedLogException if entries are damaged or missing that may have been acknowledged
-  Range check(long snapshotIndex) throws IOException {
+  /// @param synced entries up to this one are known to have been synced; later ones may have
+  ///   reached the disk in any order
+  /// @throws DamagedLogException if entries are damaged or missing before intact ones
+  Range check(long snapshotIndex, long synced) throws IOException {
     List<LogSegment> segments = segments();
     if (segments.isEmpty()) {
-      return new Range(snapshotIndex + 1, snapshotIndex, 0);
+      return new Range(snapshotIndex + 1, snapshotIndex, 0, Optional.empty());
     }
     long first = segments.getFirst().start();
     long last = first - 1;
     long term = 0;
+    Optional<TornEnd> torn = Optional.empty();
     var contiguous = new ArrayList<LogSegment>();
     for (LogSegment segment : segments) {
       if (segment.start() != last + 1) {
@@ -60,14 +67,15 @@ final class LogFiles {
         first = segment.start();
       }
       contiguous.add(segment);
-      LogSegment.Scan scan = checkSegment(segment, segment.equals(segments.getLast()));
+      LogSegment.Scan scan = checkSegment(segment, segment.equals(segments.getLast()), synced);
+      torn = scan.damage().map(damage -> new TornEnd(segment.file(), scan.intactBytes(), damage));
       last = scan.last();
       term = Math.max(term, scan.term()); // the newest segment may be empty
     }
     if (first > snapshotIndex + 1) {
       throw DamagedLogException.missing(segments.getFirst().file(), snapshotIndex + 1, first - 1);
     }
-    return new Range(first, last, term);
+    return new Range(first, last, term, torn);
   }
 
   /// Completes the deletions and syncs that a crash may have interrupted.
@@ -118,7 +126,11 @@ final class LogFiles {
       if (segment.start() > last) {
         Files.delete(segment.file());
       } else if (segment.end() > last) {
-        truncate(segment.file(), segment.scan(last).intactBytes());
+        LogSegment.Scan scan = segment.scan(last);
+        if (scan.damage().isPresent()) {
+          throw DamagedLogException.damaged(segment.file(), scan.damage().get(), scan.last() + 1);
+        }
+        truncate(segment.file(), scan.intactBytes());
         if (!segment.open()) {
           Files.move(segment.file(), directory.resolve("log_inprogress_" + segment.start()));
         }
@@ -129,12 +141,10 @@ final class LogFiles {
     }
   }
 
-  private LogSegment.Scan checkSegment(LogSegment segment, boolean newest) throws IOException {
+  private static LogSegment.Scan checkSegment(LogSegment segment, boolean newest, long synced)
+      throws IOException {
     LogSegment.Scan scan = segment.scan(segment.end());
-    if (segment.open() && newest) {
-      if (scan.damage().isPresent()) {
-        truncateTail(segment, scan);
-      }
+    if (segment.open() && newest && scan.damage().isPresent() && mayBeTorn(segment, scan, synced)) {
       return scan;
     }
     if (scan.damage().isPresent() || (!segment.open() && scan.last() < segment.end())) {
@@ -144,17 +154,22 @@ final class LogFiles {
     return scan;
   }
 
-  private static void truncateTail(LogSegment segment, LogSegment.Scan scan) throws IOException {
-    String damage = scan.damage().orElseThrow();
-    if (segment.hasIntactEntryAfter(scan.intactBytes(), scan.last())) {
-      throw DamagedLogException.damaged(segment.file(), damage, scan.last() + 1);
-    }
+  private static boolean mayBeTorn(LogSegment segment, LogSegment.Scan scan, long synced)
+      throws IOException {
+    return switch (segment.remainder(scan.intactBytes(), scan.last())) {
+      case NOTHING -> true;
+      case ENTRIES_AFTER_HOLE -> scan.last() >= synced;
+      case ENTRIES -> false;
+    };
+  }
+
+  static void cut(TornEnd end) throws IOException {
     LOG.atWarn()
-        .addKeyValue("file", segment.file())
-        .addKeyValue("damage", damage)
-        .addKeyValue("bytes", Files.size(segment.file()) - scan.intactBytes())
+        .addKeyValue("file", end.file())
+        .addKeyValue("damage", end.damage())
+        .addKeyValue("bytes", Files.size(end.file()) - end.intactBytes())
         .log("truncated an unfinished write at the end of the log");
-    truncate(segment.file(), scan.intactBytes());
+    truncate(end.file(), end.intactBytes());
   }
 
   private static void deleteStale(List<LogSegment> stale) throws IOException {
@@ -174,7 +189,7 @@ final class LogFiles {
     }
   }
 
-  private List<LogSegment> segments() throws IOException {
+  List<LogSegment> segments() throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }

@@ -35,7 +35,8 @@ public final class LogRecovery {
     if (!exists(config.directory())) {
       throw new IOException("there is no log in " + config.directory());
     }
-    LogFiles.Range log = directory.check();
+    LogFiles.Range log = directory.check().log();
+    directory.forgetDoubt();
     // An index after all entries; the first leader writes the configuration to the log at this
     // index.
     new RaftMetadataBackup(current(config.directory()))
@@ -44,7 +45,8 @@ public final class LogRecovery {
 
   /// Whether a server ever opened a log in this directory, even if it has no entries.
   public static boolean exists(Path directory) {
-    return Files.isDirectory(current(directory));
+    return Files.isDirectory(current(directory))
+        || Files.isDirectory(LogDirectory.replacement(directory));
   }
 
   private static Path current(Path directory) {

@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ record LogSegment(Path file, long start, long end) {
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int BUFFER_BYTES = 1 << 18;
   private static final int CHECKSUM_BYTES = Integer.BYTES;
+  private static final int SECTOR_BYTES = 512;
   private static final int TERM_TAG = 1 << 3;
   private static final int INDEX_TAG = 2 << 3;
 
@@ -58,8 +60,18 @@ record LogSegment(Path file, long start, long end) {
 
   /// Reads entries until one is damaged, `through` is reached, or the file ends.
   Scan scan(long through) throws IOException {
+    try {
+      return scan(through, Files::newInputStream);
+    } catch (FileSystemException notOpened) {
+      throw notOpened;
+    } catch (IOException e) {
+      throw DamagedLogException.damaged(file, String.valueOf(e.getMessage()), start);
+    }
+  }
+
+  Scan scan(long through, DirectInput.Opener opener) throws IOException {
     long size = Files.size(file);
-    try (InputStream raw = Files.newInputStream(file);
+    try (InputStream raw = opener.open(file);
         var in = new DataInputStream(new BufferedInputStream(raw, BUFFER_BYTES))) {
       byte[] header = in.readNBytes(HEADER.length);
       if (!Arrays.equals(header, HEADER)) {
@@ -67,7 +79,7 @@ record LogSegment(Path file, long start, long end) {
             start - 1,
             0,
             0,
-            isPartOfHeader(header) ? Optional.empty() : Optional.of("its header is wrong"));
+            isPartOfHeader(header) ? allZeros(in) : Optional.of("its header is wrong"));
       }
       return entries(in, size, through);
     }
@@ -108,9 +120,19 @@ record LogSegment(Path file, long start, long end) {
     return new Scan(last, term, position, Optional.empty());
   }
 
-  /// Whether an intact entry with an index above `last` follows anywhere after `from`. If so, the
-  /// damage before it is not an unfinished write.
-  boolean hasIntactEntryAfter(long from, long last) throws IOException {
+  /// The data after damage.
+  enum Remainder {
+    /// No intact entry.
+    NOTHING,
+    /// Intact entries after a blank sector, as a disk leaves them that writes out of order and
+    /// loses power.
+    ENTRIES_AFTER_HOLE,
+    /// Intact entries after other damage, which is therefore no unfinished write.
+    ENTRIES
+  }
+
+  /// Searches for an intact entry with an index above `last` anywhere after `from`.
+  Remainder remainder(long from, long last) throws IOException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       in.skipNBytes(from);
@@ -136,7 +158,22 @@ record LogSegment(Path file, long start, long end) {
       checksum.update(bytes, at, lengthBytes + length);
       if (bigEndian(bytes, body + length) == (int) checksum.getValue()
           && entry(bytes, body, length).getIndex() > last) {
-        return true;
+        return hasBlankSector(bytes, from, at) ? Remainder.ENTRIES_AFTER_HOLE : Remainder.ENTRIES;
+      }
+    }
+    return Remainder.NOTHING;
+  }
+
+  /// The first sector may begin with entries of an earlier write, which are not in `bytes`.
+  private static boolean hasBlankSector(byte[] bytes, long offset, int length) {
+    boolean blank = true;
+    for (int at = 0; at < length; at++) {
+      blank &= bytes[at] == 0;
+      if ((offset + at + 1) % SECTOR_BYTES == 0) {
+        if (blank) {
+          return true;
+        }
+        blank = true;
       }
     }
     return false;

@@ -1,20 +1,18 @@
 package org.consulkv.consensus;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.consulkv.base.file.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /// leaves this server, and the members before the log drops the entry that has them. Later
 /// configurations are still in the log.
 ///
+/// Unlike the files of Ratis, the copies have checksums.
+///
 /// Threading: thread-safe. [#restore] is to be used while Ratis is stopped.
 final class RaftMetadataBackup {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMetadataBackup.class);
@@ -35,6 +35,9 @@ final class RaftMetadataBackup {
   private static final String TERM = "term";
   private static final String VOTED_FOR = "votedFor";
   private static final RaftPeerId NOBODY = RaftStorageMetadata.getDefault().getVotedFor();
+
+  /// A Protobuf field that the entries of Ratis lack.
+  private static final int CHECKSUM_FIELD = 8300;
 
   private final Path current;
   private final Path vote;
@@ -68,11 +71,39 @@ final class RaftMetadataBackup {
     write(savedVote, given);
   }
 
-  /// Saves the members as of an entry that is committed, and that the log is about to drop.
+  /// Saves the members as of an entry that is committed.
   synchronized void saveMembers(LogEntryProto entry) throws IOException {
     if (readMembers(savedMembers).filter(last -> last.getIndex() >= entry.getIndex()).isEmpty()) {
-      DurableFiles.write(savedMembers, entry::writeTo);
+      DurableFiles.write(savedMembers, withChecksum(entry)::writeTo);
     }
+  }
+
+  /// Writes all files into a new directory, with a vote for the leader of a term.
+  synchronized void create(long term, String leader, LogEntryProto entry) throws IOException {
+    saveVote(term, leader);
+    write(vote, RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(leader)));
+    saveMembers(entry);
+    DurableFiles.write(members, entry::writeTo);
+  }
+
+  /// The latest term of a stopped server; empty if it is lost. The copy alone is not enough,
+  /// because it lacks terms without a vote.
+  synchronized OptionalLong term() {
+    long saved = readVote(savedVote).map(RaftStorageMetadata::getTerm).orElse(0L);
+    return readVote(vote).stream().mapToLong(found -> Math.max(found.getTerm(), saved)).findAny();
+  }
+
+  /// The most reliable stored members. A copy with a checksum wins, since the log has all later
+  /// ones.
+  synchronized Optional<LogEntryProto> members() {
+    Optional<LogEntryProto> saved = readMembers(savedMembers);
+    return saved
+        .filter(entry -> entry.getUnknownFields().hasField(CHECKSUM_FIELD))
+        .or(() ->
+            Stream.of(saved, readMembers(members))
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(LogEntryProto::getIndex)))
+        .map(RaftMetadataBackup::withoutChecksum);
   }
 
   /// Gives a stopped server other members. They are not saved before the log has them: if another
@@ -138,11 +169,8 @@ final class RaftMetadataBackup {
   private void restoreMembers(long logStart, long logEnd) throws IOException {
     Optional<LogEntryProto> found = readMembers(members);
     Optional<LogEntryProto> saved = readMembers(savedMembers);
-    Optional<LogEntryProto> latest =
-        Stream.of(saved, found)
-            .flatMap(Optional::stream)
-            .max(Comparator.comparingLong(LogEntryProto::getIndex));
-    if (latest.isEmpty() && Files.exists(members)) {
+    Optional<LogEntryProto> latest = members();
+    if (latest.isEmpty() && (Files.exists(members) || Files.exists(savedMembers))) {
       if (logStart > 0) {
         throw DamagedLogException.members(members);
       }
@@ -151,13 +179,14 @@ final class RaftMetadataBackup {
           .log("deleting a damaged file, the log has the members");
       DurableFiles.delete(members);
     } else if (latest.isPresent() && !latest.equals(found)) {
-      LOG.atWarn()
+      // Ratis writes older members while it replays the log.
+      (found.isPresent() ? LOG.atDebug() : LOG.atWarn())
           .addKeyValue("file", members)
           .log("restoring a file that is missing, damaged or outdated");
       DurableFiles.write(members, latest.get()::writeTo);
     }
     if (saved.isEmpty() && found.isPresent() && found.get().getIndex() <= logEnd) {
-      DurableFiles.write(savedMembers, found.get()::writeTo);
+      saveMembers(found.get());
     }
   }
 
@@ -171,42 +200,53 @@ final class RaftMetadataBackup {
     }
   }
 
-  /// Empty if the file is missing or any of its last bytes: a complete one ends with a line break.
-  private static Optional<RaftStorageMetadata> readVote(Path file) throws IOException {
-    String text = Files.exists(file) ? Files.readString(file, UTF_8) : "";
-    var properties = new Properties();
-    try {
-      properties.load(new StringReader(text));
-      String candidate = properties.getProperty(VOTED_FOR);
-      return candidate == null || !text.endsWith("\n")
-          ? Optional.empty()
-          : Optional.of(
-              RaftStorageMetadata.valueOf(
-                  Long.parseLong(properties.getProperty(TERM, "")), RaftPeerId.valueOf(candidate)));
-    } catch (IllegalArgumentException damaged) {
-      return Optional.empty();
-    }
+  /// Empty if the file is missing or damaged.
+  private static Optional<RaftStorageMetadata> readVote(Path file) {
+    Map<String, String> values = CheckedProperties.readLeniently(file).orElse(Map.of());
+    String candidate = values.get(VOTED_FOR);
+    String term = values.getOrDefault(TERM, "");
+    return candidate == null || !term.matches("\\d{1,18}")
+        ? Optional.empty()
+        : Optional.of(
+            RaftStorageMetadata.valueOf(Long.parseLong(term), RaftPeerId.valueOf(candidate)));
   }
 
   private static void write(Path file, RaftStorageMetadata metadata) throws IOException {
-    var properties = new Properties();
-    properties.setProperty(TERM, Long.toString(metadata.getTerm()));
-    properties.setProperty(VOTED_FOR, metadata.getVotedFor().toString());
-    var text = new StringWriter();
-    properties.store(text, null);
-    DurableFiles.write(file, text.toString());
+    DurableFiles.write(
+        file,
+        CheckedProperties.encode(
+            Map.of(
+                TERM,
+                Long.toString(metadata.getTerm()),
+                VOTED_FOR,
+                metadata.getVotedFor().toString())));
   }
 
-  /// Empty if the file is missing or any of its last bytes: the members are the last field.
-  private static Optional<LogEntryProto> readMembers(Path file) throws IOException {
+  /// Empty if the file is missing, unreadable or damaged.
+  private static Optional<LogEntryProto> readMembers(Path file) {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
     try {
       return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
-          .filter(LogEntryProto::hasConfigurationEntry);
-    } catch (InvalidProtocolBufferException damaged) {
+          .filter(LogEntryProto::hasConfigurationEntry)
+          .filter(
+              entry -> entry.equals(withoutChecksum(entry)) || entry.equals(withChecksum(entry)));
+    } catch (IOException damaged) {
       return Optional.empty();
     }
+  }
+
+  private static LogEntryProto withChecksum(LogEntryProto entry) {
+    var checksum = new CRC32C();
+    checksum.update(withoutChecksum(entry).toByteArray());
+    var field = UnknownFieldSet.Field.newBuilder().addFixed32((int) checksum.getValue()).build();
+    return entry.toBuilder()
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(CHECKSUM_FIELD, field).build())
+        .build();
+  }
+
+  private static LogEntryProto withoutChecksum(LogEntryProto entry) {
+    return entry.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance()).build();
   }
 }

@@ -1,6 +1,8 @@
 package org.consulkv.consensus;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -32,6 +34,8 @@ final class RaftRpc implements AutoCloseable {
   private final RaftObserver observer;
 
   private final LastContact lastContact = new LastContact();
+  private final Eligibility eligibility = new Eligibility();
+  private final PeerReports reports = new PeerReports(this);
 
   /// Addresses from the configuration in the log, used for servers that the address book does not
   /// know; they may be outdated.
@@ -93,6 +97,14 @@ final class RaftRpc implements AutoCloseable {
     return lastContact;
   }
 
+  Eligibility eligibility() {
+    return eligibility;
+  }
+
+  PeerReports reports() {
+    return reports;
+  }
+
   /// Records the address that the configuration in the log has for a server.
   void addConfiguredAddress(String id, String address) {
     new Peer(id, address, true)
@@ -131,6 +143,13 @@ final class RaftRpc implements AutoCloseable {
           }
         });
     return answer;
+  }
+
+  /// Calls a method with a long answer. Blocks.
+  InputStream exchange(String id, String method, Bytes request) throws IOException {
+    InetSocketAddress to =
+        addressOf(id).orElseThrow(() -> new IOException("no known address for server " + id));
+    return connections.exchange(to, method, new ByteArrayInputStream(request.shared()));
   }
 
   @Override

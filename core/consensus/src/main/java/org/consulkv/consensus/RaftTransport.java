@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -28,7 +29,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
@@ -56,9 +56,6 @@ final class RaftTransport implements RaftServerRpc {
   private static final String START_ELECTION = "raft.elect";
   private static final String INSTALL_SNAPSHOT = "raft.snapshot";
 
-  private static final String MAY_NOT_VOTE =
-      "this server does not vote until it knows whether the cluster was recovered without it";
-
   /// A follower answers after it has installed the snapshot.
   private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -66,19 +63,26 @@ final class RaftTransport implements RaftServerRpc {
   /// Messages of Ratis have no field with this number, and its parser ignores the field.
   private static final int CLUSTER_IDENTITY_FIELD = 8300;
 
+  /// Likewise. Its presence says that the sender starts a new term for a damaged follower.
+  private static final int RENEWS_TERM_FIELD = 8301;
+
+  /// Limit of the requests that wait for the thread, which may itself wait for a disk that hangs.
+  private static final int MAX_QUEUED_REQUESTS = 64;
+
   private final RpcType type;
   private final RaftServer server;
   private final RaftReceiver receiver;
   private final RaftRpc rpc;
   private final Duration timeout;
 
-  private final RaftMetadataBackup votes;
-
-  /// The last term in which this server asked for votes.
-  private final AtomicLong electionTerm = new AtomicLong();
-
+  private final Elections elections;
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(MAX_QUEUED_REQUESTS),
           Thread.ofPlatform().daemon().name("raft-receive").factory());
 
   RaftTransport(RpcType type, RaftServer server, RaftRpc rpc) {
@@ -87,11 +91,15 @@ final class RaftTransport implements RaftServerRpc {
     this.receiver = new RaftReceiver(server);
     this.rpc = rpc;
     this.timeout = RatisSettings.requestTimeout(server.getProperties());
-    this.votes =
-        new RaftMetadataBackup(
-            RatisNode.groupDirectory(
-                    RaftServerConfigKeys.storageDir(server.getProperties()).getFirst().toPath())
-                .resolve("current"));
+    this.elections = new Elections(server, receiver, rpc);
+  }
+
+  Elections elections() {
+    return elections;
+  }
+
+  PeerReports reports() {
+    return rpc.reports();
   }
 
   /// Sends entries or a heartbeat to a follower.
@@ -117,19 +125,12 @@ final class RaftTransport implements RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    if (!rpc.peerFilter().mayVote()) {
-      throw new IOException(MAY_NOT_VOTE);
-    }
-    long term = request.getCandidateTerm();
-    if (!request.getPreVote()) {
-      if (electionTerm.getAndAccumulate(term, Math::max) < term) {
-        rpc.observer().electionStarted();
-      }
-      votes.saveVote(term, server.getId().toString()); // it has voted for itself
-    }
-    return wait(
-        send(request.getServerRequest(), REQUEST_VOTE, request, timeout)
-            .thenApply(bytes -> parse(RequestVoteReplyProto.parser(), bytes)));
+    return elections.ask(
+        request,
+        () ->
+            wait(
+                send(request.getServerRequest(), REQUEST_VOTE, request, timeout)
+                    .thenApply(bytes -> parse(RequestVoteReplyProto.parser(), bytes))));
   }
 
   @Override
@@ -172,23 +173,27 @@ final class RaftTransport implements RaftServerRpc {
         handler(
             RequestVoteRequestProto.parser(),
             RequestVoteRequestProto::getServerRequest,
-            request -> CompletableFuture.completedFuture(vote(request))));
+            request -> CompletableFuture.completedFuture(elections.vote(request))));
     methods.on(
         START_ELECTION,
         handler(
             StartLeaderElectionRequestProto.parser(),
             StartLeaderElectionRequestProto::getServerRequest,
-            request -> CompletableFuture.completedFuture(receiver.startElection(request))));
+            request -> CompletableFuture.completedFuture(elections.stand(request))));
     methods.on(
         INSTALL_SNAPSHOT,
         handler(
             InstallSnapshotRequestProto.parser(),
             InstallSnapshotRequestProto::getServerRequest,
-            request -> CompletableFuture.completedFuture(receiver.installSnapshot(request))));
+            request -> {
+              requireAcceptedLeader(request, request.getLeaderTerm());
+              return CompletableFuture.completedFuture(receiver.installSnapshot(request));
+            }));
   }
 
   private CompletableFuture<AppendEntriesReplyProto> processAppend(
       AppendEntriesRequestProto request) throws IOException {
+    requireAcceptedLeader(request, request.getLeaderTerm());
     if (request.getEntriesCount() > 0) {
       return receiver.append(request).thenApply(this::recordContact);
     }
@@ -201,16 +206,13 @@ final class RaftTransport implements RaftServerRpc {
         });
   }
 
-  private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-    if (!rpc.peerFilter().mayVote()) {
-      throw new RpcException(Reason.UNREACHABLE, MAY_NOT_VOTE);
+  /// Ratis itself rejects the leader of an earlier term, and reports the current one to it.
+  private void requireAcceptedLeader(Message request, long leaderTerm) throws IOException {
+    if (leaderTerm >= server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm()
+        && !rpc.eligibility()
+            .follows(leaderTerm, request.getUnknownFields().hasField(RENEWS_TERM_FIELD))) {
+      throw new IOException("this server lost the end of its log, and waits for a new term");
     }
-    RequestVoteReplyProto reply = receiver.vote(request);
-    if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-      votes.saveVote(
-          request.getCandidateTerm(), request.getServerRequest().getRequestorId().toStringUtf8());
-    }
-    return reply;
   }
 
   private AppendEntriesReplyProto recordContact(AppendEntriesReplyProto reply) {
@@ -298,20 +300,20 @@ final class RaftTransport implements RaftServerRpc {
     return rpc.call(head.getReplyId().toStringUtf8(), method, encode(request), maxWait);
   }
 
-  /// Encodes the request with the identity of this server's cluster as an additional field.
+  /// Encodes the request with the additional fields.
   private Bytes encode(MessageLite request) {
     byte[] cluster = rpc.peerFilter().identity().shared();
-    if (cluster.length == 0) {
-      return Bytes.owning(request.toByteArray());
-    }
+
     byte[] encoded =
         new byte
             [request.getSerializedSize()
+                + CodedOutputStream.computeBoolSize(RENEWS_TERM_FIELD, true)
                 + CodedOutputStream.computeByteArraySize(CLUSTER_IDENTITY_FIELD, cluster)];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);
     try {
       request.writeTo(out);
       out.writeByteArray(CLUSTER_IDENTITY_FIELD, cluster);
+      out.writeBool(RENEWS_TERM_FIELD, true);
       out.checkNoSpaceLeft();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot encode a Raft message", e);

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.ports.LogException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,31 +20,17 @@ final class RatisLauncher<R> {
 
   private final RatisLogConfig config;
   private final Replica<R> replica;
-  private final DiskSpaceGuard disk;
+
   private final LogDirectory directory;
   private final RaftRpc rpc;
 
-  RatisLauncher(
-      RatisLogConfig config,
-      Replica<R> replica,
-      DiskSpaceGuard disk,
-      LogDirectory directory,
-      RaftRpc rpc) {
+  RatisLauncher(RatisLogConfig config, Replica<R> replica, LogDirectory directory, RaftRpc rpc) {
+
     this.config = config;
     this.replica = replica;
-    this.disk = disk;
+
     this.directory = directory;
     this.rpc = rpc;
-  }
-
-  /// Verifies and repairs the log files.
-  LogFiles.Range check() throws IOException {
-    try {
-      disk.require(0); // a server cannot store its vote on a full disk
-    } catch (LogException full) {
-      throw new IOException(full.getMessage(), full);
-    }
-    return directory.check();
   }
 
   /// Starts a server. If it is the only voter, it leads when this returns.
@@ -91,15 +76,12 @@ final class RatisLauncher<R> {
     }
   }
 
-  /// Starts a server after truncating the log after the entry `keep`.
+  /// Starts a server after a failure.
   ///
   /// @throws IOException if a sole voter does not become leader in time
-  /// @throws LogException if the disk is full
-  RatisNode<R> restart(long keep, RatisStateMachine.Events events, CompletableFuture<Boolean> ready)
+  RatisNode<R> restart(RatisStateMachine.Events events, CompletableFuture<Boolean> ready)
       throws IOException {
-    disk.require(0);
-    directory.segments().truncateAfter(keep);
-    LogFiles.Range _ = directory.check();
+
     RatisNode<R> started = start(events, ready);
     // Ratis does not start another election after it failed to store its vote.
     if (started.isSoleVoter() && !ready.getNow(false)) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -14,6 +15,7 @@ import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
@@ -36,6 +38,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   private final RatisSupervisor<R> supervisor;
   private final RatisMembership<R> membership;
   private final ReadIndex readIndex;
+  private final HealthMonitor health;
   private final SystemTimers timers = new SystemTimers();
   private final LeadershipNotifier leadership;
   private final ExecutorService leadershipThread =
@@ -59,7 +62,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
               stopApplying();
               fatal.accept(broken);
             });
-    this.supervisor = new RatisSupervisor<>(config, replica, disk, leadership, rpc);
+    this.supervisor = new RatisSupervisor<>(config, replica, disk, leadership, rpc, timers);
     this.membership = new RatisMembership<>(supervisor::node, batcher);
     this.readIndex =
         new ReadIndex(
@@ -70,6 +73,12 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
             timers,
             Duration.ofMillis(RatisSettings.electionMillis(config.raftMultiplier())));
     readIndex.registerMethods(rpc.methods());
+    this.health =
+        new HealthMonitor(config.id(), supervisor, membership, rpc, timers, leadershipThread);
+    rpc.methods()
+        .onStream(
+            StateTransfer.METHOD,
+            new StateTransfer(supervisor::node, replica, readIndex, rpc.reports())::send);
   }
 
   /// Verifies and repairs the files in the directory, restores the state machine from the newest
@@ -80,7 +89,8 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   /// @param addresses current addresses of the other servers
   /// @param methods served on the server port; the log adds its own, whose names start with `raft.`
   /// @param peerFilter decides which servers belong to the same cluster
-  /// @throws DamagedLogException if acknowledged commands may be missing
+  /// @throws DamagedLogException if acknowledged commands may be missing, and no other server has
+  ///   them
   /// @throws IOException if the directory cannot be used or the port is in use
   public static <R> RatisLog<R> open(
       RatisLogConfig config,
@@ -119,6 +129,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     var log = new RatisLog<>(config, machine, fatal, rpc, disk);
     try {
       log.supervisor.start();
+      log.health.start();
       return log;
     } catch (IOException | RuntimeException e) {
       log.close();
@@ -165,8 +176,32 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  public LogHealth health() {
+    return health;
+  }
+
+  /// Verifies the files now, in the background.
+  void scrub() {
+    supervisor.scrubber().wake();
+  }
+
+  /// A sick server may not hear from the leader, or be unable to store its term.
+  private Optional<String> reportedLeader() {
+    RatisNode<R> node = supervisor.node();
+    if (node != null && health.condition().isHealthy()) {
+      return Optional.empty();
+    }
+    return rpc.reports()
+        .leader()
+        .filter(leader -> node == null || leader.getValue().term() >= node.term())
+        .map(Map.Entry::getKey);
+  }
+
+  @Override
   public LogStatus status() {
-    LogStatus status = supervisor.status();
+    Optional<String> reported = reportedLeader();
+    LogStatus status =
+        reported.isPresent() ? supervisor.status().following(reported) : supervisor.status();
     return status.withPeers(
         status.peers().stream().map(rpc::withCurrentAddress).toList(), lastContact());
   }
@@ -179,7 +214,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   @Override
   public Optional<String> leader() {
     RatisNode<R> node = supervisor.node();
-    return node == null ? status().leader() : node.leader();
+    if (node == null) {
+      return status().leader();
+    }
+    Optional<String> reported = reportedLeader();
+    return reported.isPresent() ? reported : node.leader();
   }
 
   @Override
@@ -214,6 +253,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   @Override
   public void close() {
     stop("the log is closed");
+    health.close();
     supervisor.close();
     rpc.close();
     leadershipThread.shutdown();
@@ -233,7 +273,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     try {
       disk.require(batch.bytes());
     } catch (LogException full) {
-      batch.fail(full);
+      // If another server will take over, the commands can wait for it.
+      batch.fail(
+          health.isReplaceable()
+              ? new LogException(Reason.NO_LEADER, "the leader's disk is full", full)
+              : full);
       return;
     }
     supervisor.submit(batch);

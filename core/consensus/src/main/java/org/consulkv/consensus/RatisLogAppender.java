@@ -23,6 +23,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
 import org.consulkv.ports.SystemClock;
@@ -43,6 +44,7 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
       new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signaled = new AtomicBoolean();
   private volatile @Nullable Thread thread;
+  private boolean acceptsEntries = true;
 
   RatisLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
     super(division, leader, follower);
@@ -102,10 +104,28 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
           sent = completed.poll()) {
         replicator.completed(sent);
       }
+      readReport();
       replicator.send();
       getLeaderState().checkHealth(getFollower());
       await();
     }
+  }
+
+  private void readReport() {
+    String id = getFollowerId().toString();
+    HealthReport report = transport.reports().of(id);
+    acceptsEntries = report == null || report.acceptsEntries();
+    if (report == null) {
+      transport.reports().watch(id); // it may not be a member yet
+    } else if (report.staleTerm() > getServer().getInfo().getCurrentTerm()) {
+      adoptTerm(report.staleTerm()); // one election instead of one for each term in between
+    }
+  }
+
+  /// Runs on another thread because Ratis takes the lock of the server for this. A leader that
+  /// steps down holds this lock while it waits for the thread of this appender to end.
+  private void adoptTerm(long term) {
+    var _ = Thread.ofVirtual().name("raft-later-term").start(() -> onFollowerTerm(term));
   }
 
   /// Whether the follower is no longer a member. A new leader that completes a change of the
@@ -140,9 +160,9 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
       if (follower.updateMatchIndex(reply.getMatchIndex())) {
         follower.updateNextIndex(reply.getMatchIndex() + 1);
         getLeaderState().onFollowerSuccessAppendEntries(follower);
-      } else if (getLeaderState().isFollowerBootstrapping(follower)
-          && follower.updateMatchIndex(reply.getFollowerCommit())) {
-        // A new server rejects repeated entries that it has committed. If its first reply was lost,
+      } else if (follower.updateMatchIndex(
+          Math.min(reply.getFollowerCommit(), getRaftLog().getLastCommittedIndex()))) {
+        // A server rejects entries that it has committed. After a repair, or if its reply was lost,
         // only its commit index shows that it has caught up.
         getLeaderState().onFollowerSuccessAppendEntries(follower);
       }
@@ -207,12 +227,13 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
 
     @Override
     public boolean hasUnsentEntries() {
-      return hasAppendEntries();
+      return acceptsEntries && hasAppendEntries();
     }
 
     @Override
     public long leaderCommitIndex() {
-      return getRaftLog().getLastCommittedIndex();
+      // A follower that stores nothing needs no heartbeat for each commit.
+      return acceptsEntries ? getRaftLog().getLastCommittedIndex() : commitIndex();
     }
 
     @Override
@@ -222,7 +243,12 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
 
     @Override
     public @Nullable AppendEntriesRequestProto newRequest(boolean heartbeat) throws IOException {
-      return newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
+      try {
+        return newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
+      } catch (RaftLogIOException e) {
+        ((RatisStateMachine<?>) getServer().getStateMachine()).readFailed();
+        throw e;
+      }
     }
 
     @Override
@@ -257,16 +283,14 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
       getFollower().setNextIndex(getNextIndexForInconsistency(sent, expected));
     }
 
-    /// Runs on another thread because Ratis takes the lock of the server for this. A leader that
-    /// steps down holds this lock while it waits for the thread of this appender to end.
     @Override
     public void laterTerm(long term) {
-      var _ = Thread.ofVirtual().name("raft-later-term").start(() -> onFollowerTerm(term));
+      adoptTerm(term);
     }
 
     @Override
     public boolean needsSnapshot() {
-      snapshot = shouldInstallSnapshot();
+      snapshot = acceptsEntries ? shouldInstallSnapshot() : null;
       return snapshot != null;
     }
 

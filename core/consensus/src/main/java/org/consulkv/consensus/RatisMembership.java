@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,6 +35,9 @@ final class RatisMembership<R> implements LogMembership {
   /// Commands wait at most this long for the new leader, regardless of how many followers are
   /// tried.
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+
+  /// Limits each step of a handover that does not wait for the old leader's disk.
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(700);
 
   private static final String LAST_VOTER = "cannot remove the last voter";
 
@@ -109,6 +113,26 @@ final class RatisMembership<R> implements LogMembership {
         .whenComplete((_, _) -> batcher.resume());
   }
 
+  /// Ends this server's term as leader, by a transfer if possible and otherwise by stepping down.
+  ///
+  /// @param stalled whether waiting for the entries in flight would be in vain
+  CompletableFuture<Void> endTerm(long term, Optional<String> successor, boolean stalled) {
+    return batcher
+        .pause()
+        .completeOnTimeout(null, stalled ? 0 : COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(_ -> handOver(term, successor.orElse(null)))
+        .exceptionallyCompose(_ -> handOver(term, null))
+        .whenComplete((_, _) -> batcher.resume());
+  }
+
+  private CompletableFuture<Void> handOver(long term, @Nullable String successor) {
+    RatisNode<R> leader = node.get();
+    return leader != null && leader.leadsIn(term)
+        ? execute(() -> leader.transferLeadership(successor, HANDOVER_TIMEOUT))
+            .orTimeout(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        : CompletableFuture.completedFuture(null);
+  }
+
   private CompletableFuture<Void> transfer(RatisNode<R> leader, String id) {
     LogStatus status = leader.status(0, -1);
     List<String> others =
@@ -122,6 +146,9 @@ final class RatisMembership<R> implements LogMembership {
           leader.reachableFollowers().stream().filter(others::contains).toList();
       Duration timeout = Durations.divide(TRANSFER_TIMEOUT, Math.max(1, reachable.size()));
       return transfer(leader, reachable.iterator(), timeout, "no other voter is reachable");
+    }
+    if (leader.isSick(id)) {
+      return refuse(id + " is sick and cannot lead; run consul doctor");
     }
     return others.contains(id)
         ? execute(() -> leader.transferLeadership(id, TRANSFER_TIMEOUT))

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -122,7 +123,7 @@ final class RatisNode<R> implements RaftState {
 
   /// Makes this server the only member of its empty log, and starts the election. Blocks.
   void bootstrap(Peer self) throws IOException {
-    ((RaftTransport) server.getServerRpc()).bootstrap(RatisPeers.toRatis(self));
+    transport().bootstrap(RatisPeers.toRatis(self));
   }
 
   /// Appends a batch, which is completed or failed in any case.
@@ -234,18 +235,27 @@ final class RatisNode<R> implements RaftState {
             inFlight.clientId(), division.getId(), GROUP, inFlight.nextCallId(), change));
   }
 
-  /// Followers that answered within the last election timeout, the most recent first.
+  /// Followers that answered within the last election timeout: sick ones last, and otherwise the
+  /// most recent first.
   List<String> reachableFollowers() {
     long limitMillis = RatisSettings.electionMillis(config.raftMultiplier());
     return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
         .filter(follower -> follower.getLastRpcElapsedTimeMs() <= limitMillis)
         .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
         .map(follower -> follower.getId().getId().toStringUtf8())
+        .sorted(Comparator.comparing(this::isSick))
         .toList();
   }
 
+  boolean isSick(String other) {
+    HealthReport report = transport().reports().of(other);
+    return report != null && !report.condition().isHealthy();
+  }
+
   /// Makes another server the leader; fails if it does not lead within `timeout`.
-  CompletableFuture<RaftClientReply> transferLeadership(String to, Duration timeout)
+  ///
+  /// @param to null to step down, which needs no disk
+  CompletableFuture<RaftClientReply> transferLeadership(@Nullable String to, Duration timeout)
       throws IOException {
     return server.transferLeadershipAsync(
         new TransferLeadershipRequest(
@@ -253,7 +263,7 @@ final class RatisNode<R> implements RaftState {
             division.getId(),
             GROUP,
             inFlight.nextCallId(),
-            RaftPeerId.valueOf(to),
+            to == null ? null : RaftPeerId.valueOf(to),
             timeout.toMillis()));
   }
 
@@ -266,18 +276,36 @@ final class RatisNode<R> implements RaftState {
   CompletableFuture<Long> purge(LogRetention.Compaction compaction) {
     RaftLog log = division.getRaftLog();
     long last = machine.retention().lastToDrop(compaction, log.getNextIndex() - 1);
-    RaftConfiguration members = division.getRaftConf();
-    boolean changing = members.getLogEntryIndex() > log.getLastCommittedIndex();
+    LogEntryProto members = members();
+    boolean changing = members.getIndex() > log.getLastCommittedIndex();
     if (last < log.getStartIndex() || changing) {
       return CompletableFuture.completedFuture(log.getStartIndex());
     }
     try {
-      metadata.saveMembers(
-          LogProtoUtils.toLogEntryProto(members, null, members.getLogEntryIndex()));
+      metadata.saveMembers(members);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
     return log.purge(last).thenApply(_ -> log.getStartIndex());
+  }
+
+  /// The latest configuration, which may not be committed yet.
+  LogEntryProto members() {
+    RaftConfiguration members = division.getRaftConf();
+    return LogProtoUtils.toLogEntryProto(members, null, members.getLogEntryIndex());
+  }
+
+  /// Whether this server is the leader of a term, ready or not.
+  boolean leadsIn(long term) {
+    return division.getInfo().isLeader() && term() == term;
+  }
+
+  long electionAttempts() {
+    return transport().elections().attempts();
+  }
+
+  private RaftTransport transport() {
+    return (RaftTransport) server.getServerRpc();
   }
 
   /// Index of the last entry that is on the disk of this server.

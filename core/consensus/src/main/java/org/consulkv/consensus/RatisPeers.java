@@ -110,6 +110,12 @@ final class RatisPeers {
         lastContact);
   }
 
+  /// The status of a server whose log could not be opened.
+  static LogStatus stopped(String id, List<Peer> peers, long term) {
+    return new LogStatus(
+        id, Role.FOLLOWER, Optional.empty(), peers, 0, term, 0, 0, 0, 0, 0, 0, 0, Duration.ZERO);
+  }
+
   /// The last entry; null if there is none or if Ratis has closed the log, which it does by itself
   /// when applying fails.
   private static @Nullable TermIndex lastEntry(RaftLog log) {
@@ -124,7 +130,7 @@ final class RatisPeers {
     return voters.size() == 1 && voters.iterator().next().getId().equals(self);
   }
 
-  private static List<Peer> peers(RaftConfiguration configuration) {
+  static List<Peer> peers(RaftConfiguration configuration) {
     var peers = new ArrayList<Peer>();
     for (RaftPeer voter : configuration.getAllPeers(RaftPeerRole.FOLLOWER)) {
       peers.add(new Peer(voter.getId().toString(), voter.getAddress(), true));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -55,6 +56,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
     /// Called on the thread that writes the log, before it syncs entries.
     default void beforeSync() {}
+
+    /// The leader could not read an entry for a follower.
+    default void readFailed() {}
   }
 
   RatisStateMachine(Replica<R> replica, SnapshotFiles snapshots, Events events) {
@@ -75,6 +79,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   LogRetention retention() {
     return retention;
+  }
+
+  void readFailed() {
+    events.readFailed();
   }
 
   /// Shared by all that save the members while the server runs.
@@ -119,6 +127,22 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   public CompletableFuture<Void> flush(long index) {
     events.beforeSync();
     return CompletableFuture.completedFuture(null);
+  }
+
+  /// After a failure the log still has the members, and is not purged until they are saved.
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    try {
+      metadata()
+          .saveMembers(
+              LogEntryProto.newBuilder()
+                  .setTerm(term)
+                  .setIndex(index)
+                  .setConfigurationEntry(members)
+                  .build());
+    } catch (IOException e) {
+      events.logFailed(e);
+    }
   }
 
   @Override

@@ -1,24 +1,32 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a Ratis server running. Ratis closes its log after the first failed write. The supervisor
 /// then closes the server, truncates unacknowledged entries, and starts another server as soon as
-/// the disk accepts writes. The state stays in memory meanwhile, so reads are still answered.
+/// the disk accepts writes. The state stays in memory meanwhile, so reads are still answered. If
+/// the files are damaged, [PeerRepair] replaces them first.
 ///
 /// Threading: thread-safe; `lock` guards changes of the fields, and servers are replaced on
 /// `thread`.
@@ -31,6 +39,12 @@ final class RatisSupervisor<R> {
   private final Replica<R> replica;
   private final LeadershipNotifier leadership;
   private final RatisLauncher<R> launcher;
+  private final LogDirectory directory;
+  private final DiskSpaceGuard disk;
+  private final RaftRpc rpc;
+  private final SyncProbe probe;
+  private final PeerRepair repair;
+  private final Scrubber scrubber;
   private final SnapshotScheduler<R> snapshots;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -43,7 +57,16 @@ final class RatisSupervisor<R> {
   /// Set when the log failed or was closed; applies while there is no server.
   private volatile @Nullable Outage outage;
 
-  private final LastContact lastContact;
+  /// Why the log is closed, if its disk is the reason.
+  private volatile ServerCondition failure = ServerCondition.HEALTHY;
+
+  /// The last entry to keep before the next start; empty for all.
+  private volatile OptionalLong keep = OptionalLong.empty();
+
+  /// Whether the state in memory was loaded from the present files.
+  private volatile boolean loaded;
+
+  private final AtomicLong committed = new AtomicLong(-1);
 
   /// A failed server that was not closed yet.
   private volatile @Nullable RatisNode<R> retired;
@@ -65,13 +88,16 @@ final class RatisSupervisor<R> {
       Replica<R> replica,
       DiskSpaceGuard disk,
       LeadershipNotifier leadership,
-      RaftRpc rpc) {
+      RaftRpc rpc,
+      Timers timers) {
     this.config = config;
     this.replica = replica;
     this.leadership = leadership;
-    this.lastContact = rpc.lastContact();
-    LogDirectory directory = new LogDirectory(config);
-    launcher = new RatisLauncher<>(config, replica, disk, directory, rpc);
+    this.disk = disk;
+    this.rpc = rpc;
+    directory = new LogDirectory(config);
+    probe = new SyncProbe(config, disk);
+    launcher = new RatisLauncher<>(config, replica, directory, rpc);
     snapshots =
         new SnapshotScheduler<>(
             replica,
@@ -80,16 +106,100 @@ final class RatisSupervisor<R> {
             config.snapshots(),
             this::purge,
             config.observer());
+    repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
+    scrubber = new Scrubber(directory, snapshots, this::node, timers);
   }
 
-  /// Verifies the log files, restores the newest snapshot, and joins the Raft group.
+  /// Verifies the log files, restores the newest snapshot, and joins the Raft group. A server of a
+  /// cluster whose files are damaged or whose disk fails joins later.
   void start() throws IOException {
-    LogFiles.Range log = launcher.check();
-    snapshots.restore(log.first());
-    var events = new ServerEvents();
-    node = launcher.start(events, events.ready);
-    events.serverInUse(node);
+    try {
+      load();
+      disk.require(0); // a server cannot store its vote on a full disk
+      var events = new ServerEvents();
+      node = launcher.start(events, events.ready);
+      events.serverInUse(node);
+    } catch (IOException | LogException e) {
+      if (!canRecoverFrom(e)) {
+        throw e instanceof IOException known ? known : new IOException(e.getMessage(), e);
+      }
+      List<Peer> peers = directory.peers();
+      peers.forEach(peer -> rpc.addConfiguredAddress(peer.id(), peer.address()));
+      outage =
+          new Outage(
+              RatisPeers.stopped(config.id(), peers, directory.metadata().term().orElse(0)),
+              false,
+              notStarted());
+      notReopened(e);
+    }
     snapshots.takeWhenDue(thread);
+    scrubber.start();
+  }
+
+  /// Other errors, such as a directory that is in use, need the operator.
+  private boolean canRecoverFrom(Exception e) {
+    return directory.hasOtherVoters()
+        && (e instanceof DamagedLogException
+            || (loaded && !directory.peers().isEmpty() && !probe.run(progress()).isHealthy()));
+  }
+
+  private void load() throws IOException {
+    LogDirectory.Checked files = directory.check();
+    if (loaded) {
+      snapshots.restoreReceived();
+    } else {
+      snapshots.restore(files.log().first());
+      loaded = true;
+    }
+    committed.set(files.progress().committed());
+    rpc.eligibility().restore(files.doubtTerm(), files.progress().ledTerm());
+  }
+
+  SyncProbe probe() {
+    return probe;
+  }
+
+  PeerRepair repair() {
+    return repair;
+  }
+
+  Scrubber scrubber() {
+    return scrubber;
+  }
+
+  /// The error of the disk that keeps the log closed; otherwise healthy.
+  ServerCondition failure() {
+    return failure;
+  }
+
+  /// Ratis forgets the commit index in a restart, so the stored one counts too.
+  LogProgress progress() {
+    RatisNode<R> current = node;
+    return new LogProgress(
+        committed.accumulateAndGet(current == null ? -1 : current.commitIndex(), Math::max),
+        rpc.eligibility().ledTerm());
+  }
+
+  /// Stops Ratis, and replaces the state by that of the leader. Does not block.
+  void diverged(String detail) {
+    lock.lock();
+    try {
+      if (node != null && repair.condition().isHealthy()) {
+        directory.diverged(detail);
+        repair.announce(DamagedLogException.diverged(detail).condition());
+        restartRatis();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Closes the running server and starts another one. Does not block.
+  void restartRatis() {
+    RatisNode<R> current = node;
+    if (current != null) {
+      boolean _ = retire(current, notStarted(), 0);
+    }
   }
 
   void submit(Batch<R> batch) {
@@ -160,6 +270,9 @@ final class RatisSupervisor<R> {
     } finally {
       lock.unlock();
     }
+    repair.close();
+    scrubber.close();
+    probe.close();
     thread.shutdownNow();
     snapshots.close();
     if (last != null) {
@@ -183,14 +296,24 @@ final class RatisSupervisor<R> {
 
   private Outage outage(RatisNode<R> failed, LogException refusal) {
     LogStatus last = failed.status(snapshots.newest().getTerm(), snapshots.newest().getIndex());
-    return new Outage(last, failed.isSoleVoter(), refusal);
+    return new Outage(
+        failed.isSoleVoter() ? last : last.following(Optional.empty()),
+        failed.isSoleVoter(),
+        refusal);
   }
 
   private void logFailed(RatisNode<R> failed, Throwable cause) {
     String refusal =
         String.format(
             Locale.ROOT, "cannot write the log in %s; nothing was changed", config.directory());
-    if (retire(failed, new LogException(Reason.STORAGE, refusal), 0)) {
+    if (failed.equals(node)) {
+      failure = SyncProbe.describe(config.directory(), cause);
+    }
+    // In a cluster, the write can wait for the next leader.
+    if (retire(
+        failed,
+        new LogException(failed.isSoleVoter() ? Reason.STORAGE : Reason.NO_LEADER, refusal),
+        0)) {
       LOG.atError()
           .addKeyValue("directory", config.directory())
           .addKeyValue("error", cause.getMessage())
@@ -232,6 +355,9 @@ final class RatisSupervisor<R> {
   /// Closes a server whose log failed and starts another one.
   private void replace(RatisNode<R> failed) {
     boolean alone = outage != null && outage.soleVoter();
+    if (!alone) {
+      leadership.update(false);
+    }
     launcher.close(failed);
     if (!failed.isClosed()) { // Ratis is still closing it
       retry(() -> replace(failed));
@@ -240,52 +366,80 @@ final class RatisSupervisor<R> {
     retired = null;
     // Outcomes of entries that are not applied here were not reported, and no other voter counted
     // entries that are not flushed here.
-    long keep = alone ? replica.applied().getIndex() : failed.flushIndex();
+    long last = alone ? replica.applied().getIndex() : failed.flushIndex();
+    keep = OptionalLong.of(last);
     // Truncated before that is reported: this process may end before it can start another server.
     failed.resolveOutcome(
-        alone && launcher.truncateAfter(keep)
+        alone && launcher.truncateAfter(last)
             ? new LogException(
                 Reason.STORAGE, "writing to the disk failed; the command was not applied")
             : new LogException(
                 Reason.UNKNOWN, "writing to the log failed; the command may be applied"));
-    if (!alone) {
-      leadership.update(false);
-    }
-    restart(keep);
+    restart();
   }
 
-  private void restart(long keep) {
+  private void restart() {
     if (closed) {
       return;
     }
     try {
-      snapshots.restoreReceived();
-      var events = new ServerEvents();
-      RatisNode<R> next = launcher.restart(keep, events, events.ready);
-      lock.lock();
-      try {
-        if (!closed) {
-          node = next;
-          events.serverInUse(next);
-          LOG.atInfo()
-              .addKeyValue("directory", config.directory())
-              .log("the log accepts writes again");
-          return;
-        }
-      } finally {
-        lock.unlock();
-      }
-      launcher.close(next);
+      reopen(false);
     } catch (IOException | RuntimeException notYet) {
-      LOG.atDebug()
-          .addKeyValue("directory", config.directory())
-          .setCause(notYet)
-          .log("still cannot write the log");
-      retry(() -> restart(keep));
+      notReopened(notYet);
     } catch (OutOfMemoryError e) { // of threads or direct buffers, which may be free later
       AsyncErrors.report(e);
-      retry(() -> restart(keep));
+      retry(this::restart);
     }
+  }
+
+  private void notReopened(Exception cause) {
+    LOG.atDebug()
+        .addKeyValue("directory", config.directory())
+        .setCause(cause)
+        .log("still cannot write the log");
+    if (cause instanceof DamagedLogException damaged && directory.hasOtherVoters()) {
+      long term = Math.max(status().term(), directory.metadata().term().orElse(0));
+      repair.start(damaged.condition(), term > 0 ? OptionalLong.of(term) : OptionalLong.empty());
+    } else {
+      if (failure.isHealthy()) {
+        failure = SyncProbe.describe(config.directory(), cause);
+      }
+      retry(this::restart);
+    }
+  }
+
+  /// See [PeerRepair.Reopener].
+  private void reopen(boolean replaced) throws IOException {
+    if (replaced) {
+      loaded = false;
+      keep = OptionalLong.empty();
+    }
+    disk.require(0);
+    if (probe.last().failure().cause() == ServerCondition.Cause.DISK_ERRORS) {
+      throw new IOException(probe.last().failure().detail());
+    }
+    if (keep.isPresent()) {
+      directory.segments().truncateAfter(keep.getAsLong());
+      keep = OptionalLong.empty();
+    }
+    load();
+    var events = new ServerEvents();
+    RatisNode<R> next = launcher.restart(events, events.ready);
+    lock.lock();
+    try {
+      if (!closed) {
+        failure = ServerCondition.HEALTHY;
+        node = next;
+        events.serverInUse(next);
+        LOG.atInfo()
+            .addKeyValue("directory", config.directory())
+            .log("the log accepts writes again");
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    launcher.close(next);
   }
 
   private void retry(Runnable step) {
@@ -327,7 +481,7 @@ final class RatisSupervisor<R> {
     @Override
     public synchronized void notLeader() {
       leader = false;
-      lastContact.update(); // until now this server led
+      rpc.lastContact().update(); // until now this server led
       RatisNode<R> current = node;
       if (current != null && inUse.getNow(null) == current) {
         leadership.update(false); // a sole voter whose server is being replaced still leads
@@ -343,6 +497,11 @@ final class RatisSupervisor<R> {
     @Override
     public void beforeSync() {
       config.observer().beforeSync();
+    }
+
+    @Override
+    public void readFailed() {
+      scrubber.wake();
     }
 
     @Override

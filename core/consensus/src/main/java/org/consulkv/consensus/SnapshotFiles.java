@@ -57,19 +57,19 @@ final class SnapshotFiles {
     ///
     /// @throws IOException if the file cannot be read, is truncated, or its checksum is wrong
     InputStream open() throws IOException {
-      verify();
+      verify(Files::newInputStream);
       return new BoundedInputStream(
           new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES),
           Files.size(file) - TRAILER_BYTES);
     }
 
-    private void verify() throws IOException {
+    void verify(DirectInput.Opener opener) throws IOException {
       long stateBytes = Files.size(file) - TRAILER_BYTES;
       if (stateBytes < 0) {
         throw new IOException("snapshot " + file + " is truncated");
       }
       var checksum = new CRC32C();
-      try (var raw = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+      try (var raw = new BufferedInputStream(opener.open(file), BUFFER_BYTES);
           var in = new DataInputStream(raw)) {
         new CheckedInputStream(new BoundedInputStream(raw, stateBytes), checksum)
             .transferTo(OutputStream.nullOutputStream());
@@ -172,7 +172,8 @@ final class SnapshotFiles {
     newestFirst();
   }
 
-  private static void write(SnapshotImage image, OutputStream out) throws IOException {
+  /// Writes the content of a snapshot file.
+  static void write(SnapshotImage image, OutputStream out) throws IOException {
     var checksum = new CRC32C();
     var state = new CountingOutputStream(new CheckedOutputStream(out, checksum));
     image.writeTo(state);

@@ -4,8 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -137,30 +135,17 @@ final class SnapshotReceiver implements StateMachineStorage {
       if (fresh) {
         metadata.deleteMembers();
       }
-      deleteAll(incoming);
+      LogDirectory.deleteTree(incoming);
     }
-    deleteAll(replaced);
+    LogDirectory.deleteTree(replaced);
   }
 
   /// Deletes parts of other snapshots, whose transfer was aborted: only one is received at a time.
   private void deleteAbandoned(Path current) throws IOException {
     try (Stream<Path> folders = Files.list(incoming)) {
       for (Path folder : folders.filter(folder -> !folder.equals(current)).toList()) {
-        deleteAll(folder);
+        LogDirectory.deleteTree(folder);
       }
-    }
-  }
-
-  private static void deleteAll(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    List<Path> contents;
-    try (Stream<Path> files = Files.walk(folder)) {
-      contents = files.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : contents) {
-      Files.deleteIfExists(file);
     }
   }
 

@@ -64,6 +64,9 @@ final class SnapshotScheduler<R> {
   /// another. Also written by the thread that schedules checks.
   private volatile boolean attempted;
 
+  /// Set while the state in memory does not belong to the files.
+  private volatile boolean suspended;
+
   /// @param config current settings, read again for every check
   /// @param purge truncates the log; completes with the index of the first remaining entry
   SnapshotScheduler(
@@ -110,6 +113,7 @@ final class SnapshotScheduler<R> {
         replica.restore(snapshot);
         newest = snapshot.at();
         newestBytes = Files.size(snapshot.file());
+        suspended = false;
         return;
       } catch (LaterVersionException intact) {
         throw intact;
@@ -131,8 +135,26 @@ final class SnapshotScheduler<R> {
   void restoreReceived() throws IOException {
     List<SnapshotFiles.Snapshot> all = files.newestFirst();
     if (!all.isEmpty() && all.getFirst().at().getIndex() > replica.applied().getIndex()) {
-      replica.restore(all.getFirst());
+      try {
+        replica.restore(all.getFirst());
+      } catch (LaterVersionException intact) {
+        throw intact;
+      } catch (IOException damaged) {
+        throw DamagedLogException.snapshot(
+            all.getFirst().file(), String.valueOf(damaged.getMessage()));
+      }
     }
+  }
+
+  /// Waits for the snapshot that is being written, and takes none until [#restore] has loaded one.
+  void suspend() {
+    onWriter(() -> suspended = true).join();
+  }
+
+  /// Takes and verifies a snapshot, even of an unchanged state, and deletes all files that it
+  /// covers.
+  CompletableFuture<Void> rewrite() {
+    return onWriter(() -> write(true));
   }
 
   /// Checks once per interval whether a snapshot is due, until `thread` is shut down.
@@ -182,7 +204,7 @@ final class SnapshotScheduler<R> {
   }
 
   CompletableFuture<Void> take() {
-    return onWriter(this::write);
+    return onWriter(() -> write(false));
   }
 
   private CompletableFuture<Void> onWriter(Runnable task) {
@@ -207,7 +229,7 @@ final class SnapshotScheduler<R> {
       throw new java.io.UncheckedIOException(e);
     }
     if (isDue()) {
-      write();
+      write(false);
     }
   }
 
@@ -222,13 +244,20 @@ final class SnapshotScheduler<R> {
     }
   }
 
-  private void write() {
+  private void write(boolean replacesAll) {
+    if (suspended) {
+      return;
+    }
     try {
       long startNanos = System.nanoTime();
       Replica.Captured state = replica.capture();
-      if (state.at().getIndex() > newest.getIndex()) {
+      if (state.at().getIndex() > newest.getIndex() || replacesAll) {
         disk.require(newestBytes); // the size of the last one is the best estimate
-        newestBytes = Files.size(files.write(state.image(), state.at()).file());
+        SnapshotFiles.Snapshot written = files.write(state.image(), state.at());
+        if (replacesAll) {
+          written.verify(DirectInput::open);
+        }
+        newestBytes = Files.size(written.file());
         newest = state.at();
         commandsInNewest = state.commands();
         bytesInNewest = state.bytes();
@@ -236,14 +265,16 @@ final class SnapshotScheduler<R> {
         LOG.atInfo().addKeyValue("index", state.at().getIndex() + 1).log("snapshot complete up to");
       }
       var compaction =
-          new LogRetention.Compaction(
-              newest.getIndex(), newestBytes, config.get().trailingLogs(), disk.freeBytes());
+          replacesAll
+              ? new LogRetention.Compaction(newest.getIndex(), newestBytes, 0, 0)
+              : new LogRetention.Compaction(
+                  newest.getIndex(), newestBytes, config.get().trailingLogs(), disk.freeBytes());
       long logStart =
           newest.getIndex() < 0
               ? 0
               : purge.apply(compaction).orTimeout(PURGE_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
       replica.bytes().truncate(logStart);
-      files.retain(KEPT_SNAPSHOTS, logStart);
+      files.retain(replacesAll ? 1 : KEPT_SNAPSHOTS, logStart);
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }

@@ -73,10 +73,11 @@ class LogFilesTest {
     for (long length = end - 1; length > end - 60; length--) {
       Files.write(segment, whole);
       truncate(length);
-      LogFiles.Range range = new LogFiles(server.current()).check(-1);
+      LogFiles.Range range = new LogFiles(server.current()).check(-1, Long.MAX_VALUE);
       assertThat(range.first()).isZero();
       assertThat(range.last()).isBetween(8L, 10L);
-      assertThat(Files.size(segment)).isLessThanOrEqualTo(length);
+      assertThat(range.torn().map(LogFiles.TornEnd::intactBytes).orElse(0L))
+          .isLessThanOrEqualTo(length);
     }
   }
 
@@ -94,7 +95,7 @@ class LogFilesTest {
         byte[] bytes = whole.clone();
         bytes[at] ^= (byte) mask;
         Files.write(segment, bytes);
-        assertThatThrownBy(() -> new LogFiles(server.current()).check(-1))
+        assertThatThrownBy(() -> new LogFiles(server.current()).check(-1, Long.MAX_VALUE))
             .as("byte %d", at)
             .isInstanceOf(DamagedLogException.class);
       }

@@ -44,7 +44,7 @@ public class LogSegmentFuzzTest extends FuzzTarget {
       out.write(content);
       out.setLength(content.length);
       LogSegment.Scan scan = segment.scan(Long.MAX_VALUE);
-      boolean _ = segment.hasIntactEntryAfter(scan.intactBytes(), scan.last());
+      var _ = segment.remainder(scan.intactBytes(), scan.last());
       if (scan.last() > 0) {
         out.setLength(scan.intactBytes());
         assertThat(segment.scan(Long.MAX_VALUE))

@@ -116,7 +116,7 @@ sealed interface RaftRequest {
               new Snapshot(
                   from, to, part.getLeaderTerm(), last, part.getSnapshotChunk().getDone()));
         }
-        case "raft.elect", ReadIndex.TERM, ReadIndex.READ -> Optional.empty();
+        case "raft.elect", ReadIndex.TERM, ReadIndex.READ, PeerReports.METHOD -> Optional.empty();
         default -> throw new AssertionError("unknown method " + method);
       };
     } catch (IOException e) {

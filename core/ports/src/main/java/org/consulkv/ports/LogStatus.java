@@ -80,6 +80,25 @@ public record LogStatus(
         lastContact);
   }
 
+  /// The same status for a server that follows this leader, or none.
+  public LogStatus following(Optional<String> other) {
+    return new LogStatus(
+        id,
+        role == Role.LISTENER ? role : Role.FOLLOWER,
+        other,
+        peers,
+        peersIndex,
+        term,
+        lastLogIndex,
+        lastLogTerm,
+        commitIndex,
+        appliedIndex,
+        snapshotIndex,
+        snapshotTerm,
+        pendingApply,
+        lastContact);
+  }
+
   public boolean leads() {
     return role == Role.LEADER;
   }

@@ -54,6 +54,8 @@ record CallInput(Bytes bytes, int calls) {
           "raft.snapshot",
           "raft.term",
           "raft.read",
+          "raft.health",
+          "raft.state",
           "auto-encrypt.sign",
           "none",
           "");

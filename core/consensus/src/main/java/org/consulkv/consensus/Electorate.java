@@ -1,0 +1,39 @@
+package org.consulkv.consensus;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// The voters as one server sees them at one moment.
+///
+/// @param voters their ids, which may include that server
+/// @param reports of the other servers that answer, by id
+record Electorate(List<String> voters, Map<String, HealthReport> reports) {
+  /// Whether the other voters with this property are a majority of all voters.
+  boolean hasMajority(Predicate<HealthReport> property) {
+    return 2 * others(property).size() > voters.size();
+  }
+
+  /// The other voters with this property, the fastest disk first.
+  List<String> others(Predicate<HealthReport> property) {
+    return reports.entrySet().stream()
+        .filter(peer -> voters.contains(peer.getKey()) && property.test(peer.getValue()))
+        .sorted(Comparator.comparingLong(peer -> peer.getValue().delays().diskMillis()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// The voters besides `self` that do not answer, or lack this property.
+  List<String> without(String self, Predicate<HealthReport> property) {
+    List<String> present = others(property);
+    return voters.stream()
+        .filter(id -> !id.equals(self) && !present.contains(id))
+        .sorted()
+        .toList();
+  }
+
+  static boolean isHealthy(HealthReport report) {
+    return report.condition().isHealthy();
+  }
+}

@@ -1,0 +1,301 @@
+package org.consulkv.consensus;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogHealth;
+import org.consulkv.ports.LogStatus;
+import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.ServerCondition.Cause;
+import org.consulkv.ports.SystemHeap;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.rpc.RpcException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Measures this server, exchanges reports with the others, and carries out the decisions of
+/// [SicknessDetector] and [Succession].
+///
+/// Threading: thread-safe. Fields that are not volatile are confined to the thread of the timers,
+/// which neither uses the disk nor logs.
+final class HealthMonitor implements LogHealth, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /// Interval of probes and of reports; also the tick of a server without others.
+  private static final Duration PERIOD = Duration.ofMillis(500);
+
+  /// After this time without a leader, a damaged server names the voters that it waits for.
+  private static final long AWAIT_MILLIS = 4_000;
+
+  /// After this time without a leader, a slow server stands: the others may not reach each other.
+  private static final long LAST_RESORT_MILLIS = 8_000;
+
+  /// A candidate asks for votes several times within this time, unless its election has died.
+  private static final long DEAD_ELECTION_MILLIS = 8_000;
+
+  private final String self;
+  private final RatisSupervisor<?> supervisor;
+  private final RatisMembership<?> membership;
+  private final PeerReports peers;
+  private final Eligibility eligibility;
+  private final Executor notifier;
+  private final PeriodicTask task;
+  private final SicknessDetector detector = new SicknessDetector();
+  private final Succession succession = new Succession();
+  private final CollectionMeter collections = new CollectionMeter();
+  private final StallTimer logStall = new StallTimer();
+  private final StallTimer probeStall = new StallTimer();
+  private final StallTimer applyStall = new StallTimer();
+  private final StallTimer electionStall = new StallTimer();
+  private final StallTimer leaderless = new StallTimer();
+
+  /// Confined to `notifier`, like `announced`.
+  private final List<Consumer<ServerCondition>> listeners = new ArrayList<>();
+
+  private ServerCondition announced = ServerCondition.HEALTHY;
+  private Duration pause = TICK;
+  private long tickMillis;
+  private long sinceProbeMillis;
+  private volatile boolean replaceable;
+  private volatile boolean measured;
+  private volatile HealthReport report =
+      new HealthReport(ServerCondition.HEALTHY, Delays.NONE, 0, false, List.of(), true, 0, "");
+
+  /// @param notifier runs its tasks one after the other
+  HealthMonitor(
+      String self,
+      RatisSupervisor<?> supervisor,
+      RatisMembership<?> membership,
+      RaftRpc rpc,
+      Timers timers,
+      Executor notifier) {
+    this.self = self;
+    this.supervisor = supervisor;
+    this.membership = membership;
+    this.peers = rpc.reports();
+    this.eligibility = rpc.eligibility();
+    this.notifier = notifier;
+    this.task =
+        new PeriodicTask(
+            "server_condition",
+            timers,
+            Backoff.fixed(PERIOD),
+            _ -> CompletableFuture.completedFuture(tick()));
+    peers.serve(self, this::answer);
+  }
+
+  void start() {
+    task.startAfter(TICK);
+  }
+
+  /// Damage counts at once, because no request may use the state until the next tick.
+  @Override
+  public ServerCondition condition() {
+    ServerCondition reported = report.condition();
+    ServerCondition damage = supervisor.repair().condition();
+    return damage.isHealthy() || damage.cause() == reported.cause() ? reported : damage;
+  }
+
+  @Override
+  public Map<String, ServerCondition> peers() {
+    Map<String, ServerCondition> conditions = new TreeMap<>();
+    peers.all().forEach((id, peer) -> conditions.put(id, peer.condition()));
+    return conditions;
+  }
+
+  @Override
+  public void onChange(Consumer<ServerCondition> listener) {
+    notifier.execute(
+        AsyncErrors.reporting(() -> {
+          listeners.add(listener);
+          if (!announced.isHealthy()) {
+            listener.accept(announced);
+          }
+        }));
+  }
+
+  @Override
+  public void diverged(String detail) {
+    supervisor.diverged(detail);
+  }
+
+  /// Whether the healthy other voters are a majority.
+  boolean isReplaceable() {
+    return replaceable;
+  }
+
+  @Override
+  public void close() {
+    task.close();
+  }
+
+  private HealthReport answer() {
+    if (!task.isStarted() || !measured) {
+      throw new RpcException(RpcException.Reason.UNREACHABLE, "the log is not open");
+    }
+    return report;
+  }
+
+  private Duration tick() {
+    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    // A pause of the whole process says nothing about its disk.
+    long step = Math.clamp(now - tickMillis, 0, 2 * pause.toMillis());
+    tickMillis = now;
+    RatisNode<?> node = supervisor.node();
+    LogStatus status = supervisor.status();
+    boolean ready = node != null && status.leads() && node.leads() && node.term() == status.term();
+    if (ready) {
+      eligibility.led(status.term());
+    }
+    Electorate electorate = poll(status);
+    probe(status, step);
+    long flushed = node == null ? status.lastLogIndex() : node.flushIndex() + 1;
+    long logMillis = logStall.sample(flushed < status.lastLogIndex(), flushed, step);
+    long applyMillis =
+        applyStall.sample(node != null && status.pendingApply() > 0, status.appliedIndex(), step);
+    SicknessDetector.Reading reading = read(step, logMillis, applyMillis);
+    ServerCondition sickness = detector.step(reading, electorate);
+    long leaderlessMillis = leaderless.sample(!status.leads() && peers.leader().isEmpty(), 0, step);
+    long doubt = node == null ? 0 : eligibility.openDoubt(status.lastLogTerm());
+    ServerCondition condition = combine(sickness, doubt);
+    publish(
+        new HealthReport(
+            leaderlessMillis < AWAIT_MILLIS ? condition : withAwaited(condition, electorate),
+            reading.delays(),
+            status.term(),
+            ready,
+            electorate.voters(),
+            node != null && logMillis < SicknessDetector.HUNG_MILLIS,
+            Math.max(
+                doubt,
+                Math.max(supervisor.repair().staleTerm(), supervisor.scrubber().staleTerm())),
+            supervisor.repair().ticketHash()));
+
+    replaceable = electorate.hasMajority(Electorate::isHealthy);
+    boolean lastResort =
+        sickness.state() == ServerCondition.State.SLOW && leaderlessMillis >= LAST_RESORT_MILLIS;
+    eligibility.abstain(!sickness.isHealthy() && replaceable && !lastResort);
+    if (node != null) {
+      act(node, status, electorate, step);
+    }
+    pause = peers.isAlone() ? PERIOD : TICK;
+    return pause;
+  }
+
+  private Electorate poll(LogStatus status) {
+    status.peers().forEach(peer -> peers.watch(peer.id()));
+    // A sick server learns only from these reports to which leader it must forward.
+    peers.poll(report.condition().isHealthy() ? PERIOD : TICK);
+    return new Electorate(
+        status.peers().stream().filter(Peer::voter).map(Peer::id).toList(), peers.all());
+  }
+
+  /// A healthy server without others leaves its disk idle: nobody could take its place.
+  private void probe(LogStatus status, long stepMillis) {
+    sinceProbeMillis += stepMillis;
+    if (sinceProbeMillis >= PERIOD.toMillis()) {
+      sinceProbeMillis = 0;
+      boolean writes =
+          condition().hasValidState() && (status.peers().size() > 1 || !condition().isHealthy());
+      supervisor.probe().start(writes ? supervisor.progress() : null);
+    }
+  }
+
+  private SicknessDetector.Reading read(long stepMillis, long logMillis, long applyMillis) {
+    SyncProbe.Result probed = supervisor.probe().last();
+    long blockedMillis =
+        Math.max(
+            logMillis,
+            probeStall.sample(supervisor.probe().isRunning(), probed.count(), stepMillis));
+    var delays =
+        new Delays(
+            Math.max(blockedMillis, probed.millis()),
+            applyMillis,
+            collections.sample(tickMillis, new SystemHeap().totalPauses().toMillis()));
+    return new SicknessDetector.Reading(
+        stepMillis,
+        blockedMillis,
+        delays,
+        probed.failure().isHealthy() ? supervisor.failure() : probed.failure());
+  }
+
+  private ServerCondition combine(ServerCondition sickness, long doubt) {
+    ServerCondition damage = supervisor.repair().condition();
+    if (!damage.isHealthy()) {
+      return damage;
+    }
+    if (!sickness.isHealthy()) {
+      return sickness;
+    }
+    return doubt == 0
+        ? supervisor.scrubber().condition()
+        : new ServerCondition(
+            Cause.LOST_LOG_END,
+            "the end of the log was damaged, and may have had acknowledged writes");
+  }
+
+  private ServerCondition withAwaited(ServerCondition condition, Electorate electorate) {
+    if (condition.hasValidState() && condition.cause() != Cause.LOST_LOG_END) {
+      return condition;
+    }
+    return new ServerCondition(
+        condition.cause(),
+        condition.detail(),
+        electorate.without(self, peer -> peer.condition().hasValidState()));
+  }
+
+  private void publish(HealthReport next) {
+    boolean changed = !next.condition().equals(report.condition());
+    report = next;
+    measured = true;
+    if (changed) {
+      notifier.execute(() -> {
+        announced = next.condition();
+        listeners.forEach(
+            listener -> AsyncErrors.reporting(() -> listener.accept(announced)).run());
+      });
+    }
+  }
+
+  private void act(RatisNode<?> node, LogStatus status, Electorate electorate, long stepMillis) {
+    succession
+        .step(stepMillis, status.leads(), detector.symptom(), report, electorate)
+        .ifPresent(handover -> handOver(status.term(), handover));
+    // Ratis starts no further election after it failed to store its vote.
+    boolean stands = status.role() == LogStatus.Role.CANDIDATE && detector.symptom() == Cause.NONE;
+    if (electionStall.sample(stands, node.electionAttempts(), stepMillis) >= DEAD_ELECTION_MILLIS) {
+      supervisor.restartRatis();
+    }
+  }
+
+  private void handOver(long term, Succession.Handover handover) {
+    boolean stalled = detector.symptom().state() == ServerCondition.State.STALLED;
+    var _ =
+        membership
+            .endTerm(term, handover.successor(), stalled)
+            .exceptionallyAsync(
+                failure -> {
+                  LOG.atWarn()
+                      .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+                      .log("failed to give up leadership, will retry");
+                  return null;
+                },
+                notifier);
+    notifier.execute(() ->
+        LOG.atWarn()
+            .addKeyValue("reason", handover.reason())
+            .addKeyValue("successor", handover.successor().orElse("any"))
+            .log("giving up leadership"));
+  }
+}

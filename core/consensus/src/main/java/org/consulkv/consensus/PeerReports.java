@@ -1,0 +1,176 @@
+package org.consulkv.consensus;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the other servers for their [HealthReport], and answers them. The calls bypass Ratis, whose
+/// threads wait for the disk. Only answers count, since they come from a server's known address.
+///
+/// Threading: thread-safe.
+final class PeerReports {
+  static final String METHOD = "raft.health";
+
+  /// Also the timeout of a call.
+  private static final Duration MAX_AGE = Duration.ofSeconds(2);
+
+  /// For a server of release 1.0.0 or of another cluster.
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(5);
+
+  private static final Duration FORGET_AFTER = Duration.ofSeconds(30);
+
+  private final RaftRpc rpc;
+  private final Map<String, Contact> contacts = new ConcurrentHashMap<>();
+  private volatile String self = "";
+
+  /// Threading: thread-safe.
+  private static final class Contact {
+    volatile long watchedNanos = System.nanoTime();
+    volatile long dueNanos = System.nanoTime();
+    volatile long askedNanos;
+    volatile @Nullable HealthReport report;
+  }
+
+  PeerReports(RaftRpc rpc) {
+    this.rpc = rpc;
+  }
+
+  /// Starts to answer other servers.
+  void serve(String id, Supplier<HealthReport> own) {
+    self = id;
+    rpc.methods()
+        .on(
+            METHOD,
+            request -> {
+              String caller =
+                  decode(
+                      request,
+                      in -> {
+                        boolean meant = in.readUTF().equals(id);
+                        Bytes cluster = Bytes.utf8(in.readUTF());
+                        RaftPeerFilter filter = rpc.peerFilter();
+                        if (!meant
+                            || !(cluster.equals(filter.identity()) || filter.accepts(cluster))) {
+                          throw new RpcException(
+                              RpcException.Reason.REFUSED,
+                              "this server has another id or belongs to another cluster");
+                        }
+                        return in.readUTF();
+                      });
+              watch(caller); // a damaged server may not know the members, or be none any more
+              return CompletableFuture.completedFuture(encode(own.get()::writeTo));
+            });
+  }
+
+  /// Includes a server in the next polls.
+  void watch(String id) {
+    if (contacts.containsKey(id) || (!id.equals(self) && rpc.addressOf(id).isPresent())) {
+      contacts.computeIfAbsent(id, _ -> new Contact()).watchedNanos = System.nanoTime();
+    }
+  }
+
+  boolean isAlone() {
+    return contacts.isEmpty();
+  }
+
+  /// Asks the servers whose last call started at least `period` ago and has ended.
+  void poll(Duration period) {
+    long now = System.nanoTime();
+    contacts.values().removeIf(contact -> now - contact.watchedNanos > FORGET_AFTER.toNanos());
+    contacts.forEach((id, contact) -> {
+      if (now - contact.dueNanos >= 0) {
+        contact.dueNanos = now + FORGET_AFTER.toNanos();
+        AsyncErrors.whenDone(
+            ask(id),
+            (report, failure) -> {
+              contact.report = failure == null ? report : null;
+              contact.askedNanos = now;
+              boolean refused =
+                  failure != null
+                      && AsyncErrors.cause(failure) instanceof RpcException error
+                      && error.reason() == RpcException.Reason.REFUSED;
+              contact.dueNanos = now + (refused ? PAUSE_AFTER_REFUSAL : period).toNanos();
+            });
+      }
+    });
+  }
+
+  private CompletableFuture<HealthReport> ask(String id) {
+    Bytes request =
+        encode(out -> {
+          out.writeUTF(id);
+          out.writeUTF(rpc.peerFilter().identity().toUtf8());
+          out.writeUTF(self);
+        });
+    return rpc.call(id, METHOD, request, MAX_AGE)
+        .thenApply(answer -> decode(answer, HealthReport::readFrom));
+  }
+
+  /// The recent report of a server; null if it has none.
+  @Nullable HealthReport of(String id) {
+    Contact contact = contacts.get(id);
+    return contact == null || System.nanoTime() - contact.askedNanos > MAX_AGE.toNanos()
+        ? null
+        : contact.report;
+  }
+
+  /// The recent reports, by node id.
+  Map<String, HealthReport> all() {
+    Map<String, HealthReport> recent = new TreeMap<>();
+    for (String id : contacts.keySet()) {
+      HealthReport report = of(id);
+      if (report != null) {
+        recent.put(id, report);
+      }
+    }
+    return recent;
+  }
+
+  /// The other server that claims to lead in the latest term.
+  Optional<Map.Entry<String, HealthReport>> leader() {
+    return all().entrySet().stream()
+        .filter(peer -> peer.getValue().leads())
+        .max(Comparator.comparingLong(peer -> peer.getValue().term()));
+  }
+
+  interface Encoder {
+    void writeTo(DataOutputStream out) throws IOException;
+  }
+
+  private interface Decoder<T> {
+    T readFrom(DataInputStream in) throws IOException;
+  }
+
+  static Bytes encode(Encoder encoder) {
+    var bytes = new ByteArrayOutputStream();
+    try {
+      encoder.writeTo(new DataOutputStream(bytes));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot encode a Raft message", e);
+    }
+    return Bytes.owning(bytes.toByteArray());
+  }
+
+  private static <T> T decode(Bytes bytes, Decoder<T> decoder) {
+    try {
+      return decoder.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.shared())));
+    } catch (IOException e) {
+      throw new RpcException(RpcException.Reason.LOST, "malformed Raft message", e);
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package org.consulkv.consensus;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.ServerCondition.Cause;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the log and the snapshots in the background, so that damage is found before they are
+/// needed. The state in memory is intact then, so a new snapshot replaces the damaged file, without
+/// other servers.
+///
+/// Threading: thread-safe. Rounds run on a thread of their own, which owns the fields that are not
+/// volatile.
+final class Scrubber implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(30);
+
+  /// The average rate, which determines the pause after a round: an hour for each gigabyte.
+  private static final long BYTES_PER_SECOND = 300_000;
+
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(10));
+
+  private final LogDirectory directory;
+  private final SnapshotScheduler<?> snapshots;
+  private final Supplier<? extends @Nullable RaftState> node;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("raft-scrub").factory());
+  private final PeriodicTask task;
+  private volatile ServerCondition condition = ServerCondition.HEALTHY;
+  private volatile long staleTerm;
+  private final AtomicBoolean woken = new AtomicBoolean();
+  private int damagedRounds;
+  private boolean repairing;
+  private long bytes;
+
+  /// @param open whether the log is still appending to the file
+  private record Finding(Path file, String damage, boolean open) {}
+
+  Scrubber(
+      LogDirectory directory,
+      SnapshotScheduler<?> snapshots,
+      Supplier<? extends @Nullable RaftState> node,
+      Timers timers) {
+    this.directory = directory;
+    this.snapshots = snapshots;
+    this.node = node;
+    this.task =
+        new PeriodicTask(
+                "log_scrub",
+                timers,
+                Backoff.fixed(MIN_PAUSE),
+                _ -> CompletableFuture.completedFuture(round()))
+            .on(thread);
+  }
+
+  void start() {
+    task.startAfter(MIN_PAUSE);
+  }
+
+  /// Starts the next round now, unless damage is already known.
+  void wake() {
+    if (condition.isHealthy() && woken.compareAndSet(false, true)) {
+      thread.execute(() -> {
+        task.wake();
+        woken.set(false);
+      });
+    }
+  }
+
+  ServerCondition condition() {
+    return condition;
+  }
+
+  /// See [HealthReport#staleTerm]. Ratis purges only closed segments, and a new term closes one.
+  long staleTerm() {
+    return staleTerm;
+  }
+
+  @Override
+  public void close() {
+    task.close();
+    thread.shutdownNow();
+  }
+
+  private Duration round() {
+    RaftState running = node.get();
+    try {
+      Optional<Finding> found = running == null ? Optional.empty() : find(running.commitIndex());
+      if (running == null || found.isEmpty()) {
+        condition = ServerCondition.HEALTHY;
+        staleTerm = 0;
+        damagedRounds = 0;
+        repairing = false;
+        return MIN_PAUSE.plusSeconds(bytes / BYTES_PER_SECOND);
+      }
+      // A second round must confirm it, because the log may have changed the file meanwhile.
+      if (damagedRounds > 0 && !repair(found.get(), running.term())) {
+        return MIN_PAUSE.plusSeconds(bytes / BYTES_PER_SECOND);
+      }
+    } catch (IOException | CompletionException e) {
+      LOG.atWarn()
+          .addKeyValue("error", AsyncErrors.cause(e).getMessage())
+          .log("failed to verify or rewrite the files of the log, will retry");
+    }
+    return BACKOFF.pause(++damagedRounds);
+  }
+
+  /// Returns false if there were too many repairs.
+  private boolean repair(Finding found, long term) throws IOException {
+    if (!repairing) {
+      String detail = "the file " + found.file() + " is damaged: " + found.damage();
+      Optional<String> refusal = directory.quarantine().refusal();
+      condition =
+          new ServerCondition(
+              Cause.REWRITING_FILES, refusal.map(reason -> detail + "; " + reason).orElse(detail));
+      if (refusal.isPresent()) {
+        return false;
+      }
+      repairing = true;
+      Files.createLink(
+          directory.quarantine().newFolder().resolve(String.valueOf(found.file().getFileName())),
+          found.file());
+    }
+    if (!found.open()) {
+      snapshots.rewrite().join();
+    } else if (staleTerm == 0) {
+      staleTerm = term;
+    }
+    return true;
+  }
+
+  private Optional<Finding> find(long committed) throws IOException {
+    bytes = 0;
+    long covered = -1;
+    for (SnapshotFiles.Snapshot snapshot : directory.snapshots().newestFirst()) {
+      covered = Math.max(covered, snapshot.at().getIndex());
+      try {
+        bytes += Files.size(snapshot.file());
+        snapshot.verify(DirectInput::open);
+      } catch (IOException e) {
+        if (Files.exists(snapshot.file())) {
+          return Optional.of(new Finding(snapshot.file(), String.valueOf(e.getMessage()), false));
+        }
+      }
+    }
+    for (LogSegment segment : directory.segments().segments()) {
+      Optional<String> damage =
+          segment.start() > committed ? Optional.empty() : damage(segment, committed, covered);
+      if (damage.isPresent() && Files.exists(segment.file())) {
+        return Optional.of(new Finding(segment.file(), damage.get(), segment.open()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Reads only committed entries, because they are synced and never change.
+  private Optional<String> damage(LogSegment segment, long committed, long covered) {
+    long through = Math.min(segment.end(), committed);
+    try {
+      LogSegment.Scan scan = segment.scan(through, DirectInput::open);
+      bytes += scan.intactBytes();
+      // A snapshot from the leader commits entries that the open segment never had.
+      boolean truncated = scan.last() < through && (!segment.open() || committed > covered);
+      return scan.damage().or(() -> truncated ? Optional.of("it is truncated") : Optional.empty());
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package org.consulkv.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.junit.jupiter.api.Test;
+
+class BallotTest {
+  private static final Set<String> THREE = Set.of("a", "b", "c");
+  private static final Assurance INTACT = new Assurance(0, 4);
+  private static final Assurance DOUBTING = new Assurance(5, 4);
+  private static final Assurance LAST_LEADER = new Assurance(0, 5);
+
+  @Test
+  void countsTheVotesOfIntactServersAtOnce() {
+    assertThat(counts(List.of(THREE), INTACT, INTACT)).isTrue();
+  }
+
+  @Test
+  void aDoubtingServerNeitherElectsNorIsElectedWithOneOther() {
+    assertThat(counts(List.of(THREE), INTACT, DOUBTING)).isFalse();
+    assertThat(counts(List.of(THREE), DOUBTING, INTACT)).isFalse();
+  }
+
+  @Test
+  void theVotesOfAllElectDespiteDoubts() {
+    assertThat(counts(List.of(THREE), DOUBTING, DOUBTING, DOUBTING)).isTrue();
+  }
+
+  @Test
+  void theLeaderOfTheDoubtedTermResolvesTheDoubt() {
+    assertThat(counts(List.of(THREE), LAST_LEADER, DOUBTING)).isTrue();
+    assertThat(counts(List.of(THREE), DOUBTING, LAST_LEADER)).isTrue();
+  }
+
+  @Test
+  void aDoubtingCandidateNeedsAMajorityWithoutItself() {
+    List<Set<String>> five = List.of(Set.of("a", "b", "c", "d", "e"));
+    assertThat(counts(five, DOUBTING, INTACT, INTACT)).isFalse();
+    assertThat(counts(five, DOUBTING, INTACT, INTACT, INTACT)).isTrue();
+  }
+
+  @Test
+  void needsBothGroupsWhileTheMembersChange() {
+    assertThat(counts(List.of(THREE, Set.of("a", "b", "c", "d")), INTACT, INTACT, DOUBTING))
+        .isFalse();
+  }
+
+  @Test
+  void aLeaderThatLostEntriesDoesNotVouchForItsTerm() {
+    var eligibility = new Eligibility();
+    eligibility.restore(0, 5);
+    assertThat(eligibility.assurance(5)).isEqualTo(LAST_LEADER);
+    eligibility.restore(5, 5);
+    assertThat(eligibility.assurance(5)).isEqualTo(DOUBTING);
+  }
+
+  @Test
+  void aVoteOfTheFirstReleaseHasNoDoubt() {
+    RequestVoteReplyProto plain = RequestVoteReplyProto.getDefaultInstance();
+    assertThat(Assurance.of(plain).doubtTerm()).isZero();
+    assertThat(Assurance.of(DOUBTING.addTo(plain))).isEqualTo(DOUBTING);
+  }
+
+  /// Returns whether the last vote counts. The candidate is a, and the voters are b, c and so on.
+  private static boolean counts(List<Set<String>> groups, Assurance candidate, Assurance... votes) {
+    var ballot = new Ballot(groups, "a", candidate);
+    for (int i = 0; i < votes.length; i++) {
+      ballot.add(Character.toString('b' + i), votes[i]);
+    }
+    return ballot.counts(votes[votes.length - 1]);
+  }
+}

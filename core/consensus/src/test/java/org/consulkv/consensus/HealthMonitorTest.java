@@ -1,0 +1,68 @@
+package org.consulkv.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.ServerCondition.Cause;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@ProcessTier
+class HealthMonitorTest {
+  @TempDir Path directory;
+
+  @Test
+  void aLeaderWhoseApplyIsStuckGivesWayAndRecovers() throws IOException {
+    var released = new CompletableFuture<Void>();
+    try (var servers = TestServers.startCluster(directory, "n1", "n2", "n3")) {
+      RestartableLog sick = servers.leader();
+      sick.stateMachine().beforeApply(released::join);
+      try {
+        var _ = sick.propose("one");
+        Await.until(() -> !sick.log().leads());
+        RestartableLog next = servers.leader();
+        assertThat(next.commit("two")).isEqualTo(2);
+        Await.until(() ->
+            next.log()
+                    .health()
+                    .peers()
+                    .getOrDefault(sick.config().id(), ServerCondition.HEALTHY)
+                    .cause()
+                == Cause.STUCK_APPLY);
+        assertThat(
+                RestartableLog.reasonOf(
+                    next.log().membership().transferLeadership(sick.config().id())))
+            .isEqualTo(LogException.Reason.REFUSED);
+      } finally {
+        released.complete(null);
+      }
+      Await.until(() -> sick.log().health().condition().isHealthy());
+      assertThat(sick.stateMachine().commands()).containsExactly("one", "two");
+    }
+  }
+
+  @Test
+  void aServerStartsOnAFullDiskAndJoinsOnceThereIsSpace() throws IOException {
+    try (var servers = TestServers.startCluster(directory, "n1", "n2", "n3")) {
+      RestartableLog full = servers.follower();
+      servers.leader().commit("one");
+      TestServers.eventually(full.log()::readBarrier);
+      servers.stop(full);
+      var free = new AtomicLong();
+      servers.restart(full.with(new DiskSpaceGuard(directory, free::get)));
+      Await.until(() ->
+          full.log().health().condition().cause() == Cause.FULL_DISK
+              && full.log().leader().isPresent());
+      free.set(Long.MAX_VALUE);
+      TestServers.eventually(full.log()::readBarrier);
+      assertThat(full.stateMachine().commands()).containsExactly("one");
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package org.consulkv.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.consulkv.ports.LogStatus.Peer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Checks the files of a stopped server of a cluster, which has the entries 0 to 3 of term 1.
+class LogDirectoryTest {
+  private static final List<Peer> MEMBERS =
+      List.of(new Peer("n1", "a:1", true), new Peer("n2", "b:1", true));
+
+  @TempDir Path directory;
+  private RestartableLog server;
+  private LogDirectory files;
+  private Path group;
+  private Path segment;
+
+  @BeforeEach
+  void write() throws IOException {
+    server = new RestartableLog(directory).open();
+    for (String command : List.of("first", "x".repeat(2000), "last")) {
+      server.commit(command);
+    }
+    server.close();
+    files = new LogDirectory(server.config());
+    group = RatisNode.groupDirectory(server.config().directory());
+    segment = server.segments().getLast();
+    files.metadata().replaceMembers(LogRecovery.entry(MEMBERS, 0));
+    assertThat(files.check().doubtTerm()).isZero();
+  }
+
+  @Test
+  void doubtsALogThatLostWholeEntriesEvenIfTheRecordOfThatIsDamaged() throws IOException {
+    new LogProgress(3, 0).write(group);
+    files.segments().truncateAfter(2);
+    assertThat(files.check().doubtTerm()).isEqualTo(1);
+    LogProgress.delete(group);
+    Files.writeString(group.resolve("doubt"), "term=0\n");
+    assertThat(files.check().doubtTerm()).isEqualTo(1);
+  }
+
+  @Test
+  void aBlankSectorIsATornWriteOnlyAfterWhatWasSynced() throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
+    Arrays.fill(bytes, 512, 1024, (byte) 0);
+    Files.write(segment, bytes);
+    new LogProgress(2, 0).write(group);
+    assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
+    new LogProgress(1, 0).write(group);
+    LogDirectory.Checked checked = files.check();
+    assertThat(checked.log().last()).isEqualTo(1);
+    assertThat(checked.doubtTerm()).isEqualTo(1);
+  }
+
+  @Test
+  void aBlankHeaderIsNoEmptySegment() throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
+    Arrays.fill(bytes, 0, 8, (byte) 0);
+    Files.write(segment, bytes);
+    assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
+  }
+
+  @Test
+  void truncationAfterAFailedWriteDoesNotCutAtEarlierDamage() throws IOException {
+    Damage.flip(server, "first");
+    assertThatThrownBy(() -> files.segments().truncateAfter(3))
+        .isInstanceOf(DamagedLogException.class);
+  }
+
+  @Test
+  void noFlippedBitChangesTheMembersOrLowersTheTerm() throws IOException {
+    files.metadata().saveVote(1, "n1");
+    for (String name : List.of("members", "vote", "current/raft-meta.conf", "current/raft-meta")) {
+      Path file = group.resolve(name);
+      for (long bit = 0; bit < 8 * Files.size(file); bit++) {
+        Damage.flip(file, bit);
+        assertThat(files.peers())
+            .as("%s, bit %d", name, bit)
+            .containsExactlyInAnyOrderElementsOf(MEMBERS);
+        assertThat(files.metadata().term().orElse(1)).as("%s, bit %d", name, bit).isPositive();
+        Damage.flip(file, bit);
+      }
+    }
+  }
+
+  @Test
+  void aDivergedStateStaysDamagedAfterARestart() {
+    files.diverged("differs");
+    assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
+    assertThatThrownBy(new LogDirectory(server.config())::check)
+        .hasMessageContaining("differs from that of the majority");
+  }
+
+  @Test
+  void completesAReplacementThatACrashInterrupted() throws IOException {
+    Files.move(group, files.newReplacement());
+    assertThat(LogRecovery.exists(server.config().directory())).isTrue();
+    assertThat(files.check().log().last()).isEqualTo(3);
+  }
+}

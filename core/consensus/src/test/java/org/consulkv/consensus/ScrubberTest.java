@@ -1,0 +1,36 @@
+package org.consulkv.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.consulkv.ports.ServerCondition;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@ProcessTier
+class ScrubberTest {
+  @TempDir Path directory;
+
+  @Test
+  void aSoleVoterSurvivesDamageOfItsLogAndThenOfItsOnlySnapshot() throws IOException {
+    try (RestartableLog server = new RestartableLog(directory).open()) {
+      server.commit("first");
+      server.commit("second");
+      Damage.flip(server, "first");
+      scrub(server);
+      Damage.flipSnapshot(server);
+      scrub(server);
+      assertThat(server.reopen().stateMachine().commands()).containsExactly("first", "second");
+    }
+  }
+
+  private static void scrub(RestartableLog server) {
+    server.log().scrub();
+    Await.until(
+        () -> server.log().health().condition().cause() == ServerCondition.Cause.REWRITING_FILES);
+    Await.until(() -> server.log().health().condition().isHealthy());
+  }
+}
