@@ -7,7 +7,7 @@ import java.util.Arrays;
 /// Keeps the last bytes of a probe's output and counts all of them.
 ///
 /// Threading: confined to the thread or event loop that reads the output.
-final class OutputBuffer {
+public final class OutputBuffer {
   private static final int FIRST_BYTES = 256;
 
   private final int limit;
@@ -15,7 +15,7 @@ final class OutputBuffer {
   private long written;
 
   /// @param limitBytes how many bytes to keep, at least one
-  OutputBuffer(int limitBytes) {
+  public OutputBuffer(int limitBytes) {
     limit = Math.max(1, limitBytes);
     ring = new byte[Math.min(limit, FIRST_BYTES)];
   }
@@ -26,7 +26,7 @@ final class OutputBuffer {
     write(bytes, 0, bytes.length);
   }
 
-  void write(byte[] bytes, int offset, int length) {
+  public void write(byte[] bytes, int offset, int length) {
     grow(written + length);
     int skipped = Math.max(0, length - ring.length);
     written += skipped;
@@ -49,7 +49,7 @@ final class OutputBuffer {
   }
 
   /// The bytes that were kept.
-  String text() {
+  public String text() {
     if (written <= ring.length) {
       return new String(ring, 0, (int) written, StandardCharsets.UTF_8);
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.process.ChildProcesses;
 
@@ -18,7 +19,7 @@ import org.consulkv.base.process.ChildProcesses;
 /// killed one by one.
 ///
 /// Threading: thread-safe.
-final class ProcessGroup {
+public final class ProcessGroup {
   private static final int SIGKILL = 9;
   private static final Optional<Path> SETSID =
       Stream.of("/usr/bin/setsid", "/bin/setsid")
@@ -37,23 +38,30 @@ final class ProcessGroup {
   ///
   /// @throws IOException if the program does not exist or cannot be started
   static ProcessGroup start(List<String> args) throws IOException {
+    return start(
+        args,
+        builder -> builder.redirectErrorStream(true).redirectInput(Path.of("/dev/null").toFile()));
+  }
+
+  /// Starts the program with the input, outputs and environment that `prepare` sets.
+  public static ProcessGroup start(List<String> args, Consumer<ProcessBuilder> prepare)
+      throws IOException {
     requireProgram(args.getFirst());
     List<String> command = new ArrayList<>();
     SETSID.ifPresent(setsid -> command.add(setsid.toString()));
     command.addAll(args);
     ProcessBuilder builder = ChildProcesses.builder(command);
-    builder.redirectErrorStream(true);
-    builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+    prepare.accept(builder);
     return new ProcessGroup(builder.start());
   }
 
   /// The program itself, for its output and exit code.
-  Process leader() {
+  public Process leader() {
     return leader;
   }
 
   /// Kills all processes. Does nothing if they have ended.
-  void kill() {
+  public void kill() {
     if (SETSID.isEmpty()) {
       leader.descendants().forEach(ProcessHandle::destroyForcibly);
     } else {

@@ -2,6 +2,7 @@ package org.consulkv.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
@@ -81,7 +82,10 @@ public record RaftConfig(
     return new SnapshotSchedule(
         notNegativeDuration(values, "snapshot_agent.snapshot.interval"),
         values.integer("snapshot_agent.snapshot.retain"),
-        values.optionalText("snapshot_agent.local_storage.path").map(Path::of));
+        values.optionalText("snapshot_agent.local_storage.path").map(Path::of),
+        new SnapshotCommandConfig(
+            values.texts("snapshot_agent.command.args"),
+            values.duration("snapshot_agent.command.timeout")));
   }
 
   private static Duration notNegativeDuration(ConfigValues values, String key) {
@@ -101,7 +105,8 @@ public record RaftConfig(
   /// @param interval zero to disable
   /// @param retain how many files to keep; the oldest are deleted first
   /// @param directory empty for `snapshots` in the data directory
-  public record SnapshotSchedule(Duration interval, int retain, Optional<Path> directory) {
+  public record SnapshotSchedule(
+      Duration interval, int retain, Optional<Path> directory, SnapshotCommandConfig command) {
 
     private static final Duration SHORTEST = Duration.ofSeconds(10);
 
@@ -110,6 +115,24 @@ public record RaftConfig(
         throw new ConfigException("snapshot_agent.snapshot.interval must be at least 10s, or 0");
       }
       ConfigValidation.requirePositive("snapshot_agent.snapshot.retain", retain);
+    }
+  }
+
+  /// `snapshot_agent.command`: the program that receives each scheduled snapshot.
+  ///
+  /// @param args empty for none; may contain credentials
+  public record SnapshotCommandConfig(List<String> args, Duration timeout) {
+    public SnapshotCommandConfig {
+      args = List.copyOf(args);
+      if (!args.isEmpty() && args.getFirst().isBlank()) {
+        throw new ConfigException("snapshot_agent.command.args must start with a program");
+      }
+      ConfigValidation.requirePositive("snapshot_agent.command.timeout", timeout);
+    }
+
+    @Override
+    public String toString() {
+      return "SnapshotCommandConfig[args=hidden, timeout=" + timeout + "]";
     }
   }
 }

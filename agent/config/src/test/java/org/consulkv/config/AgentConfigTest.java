@@ -14,6 +14,7 @@ import org.consulkv.config.AgentConfig.ProcessConfig;
 import org.consulkv.config.AgentConfig.QueryConfig;
 import org.consulkv.config.AgentConfig.RoleConfig;
 import org.consulkv.config.AgentConfig.SessionConfig;
+import org.consulkv.config.RaftConfig.SnapshotCommandConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.state.autopilot.AutopilotConfig;
@@ -67,7 +68,11 @@ class AgentConfigTest {
                 Duration.ofSeconds(7),
                 seconds(5),
                 AutopilotConfig.DEFAULT,
-                new SnapshotSchedule(Duration.ZERO, 30, Optional.empty()),
+                new SnapshotSchedule(
+                    Duration.ZERO,
+                    30,
+                    Optional.empty(),
+                    new SnapshotCommandConfig(List.of(), Duration.ofMinutes(10))),
                 Duration.ofDays(7)));
     assertThat(config.gossip())
         .isEqualTo(

@@ -1,5 +1,6 @@
 package org.consulkv.node.snapshot;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -26,15 +27,20 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.operator.ScheduleStatus;
+import org.consulkv.server.operator.SnapshotArchive;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Saves snapshots periodically on the leader, and deletes the oldest ones.
+/// Saves snapshots periodically on the leader. A snapshot counts, and replaces the oldest one, only
+/// after it was read back and the configured command has succeeded.
 ///
 /// Threading: guarded by its own lock; files are written on the executor.
 public final class ScheduledSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledSnapshots.class);
+
+  /// Marks an intact snapshot for which the command failed. Only the newest one is kept.
+  private static final String UNSENT_SUFFIX = ".unsent";
 
   /// The group is a sequence number, which orders the files. The time is only for people, because
   /// the wall clock can go back.
@@ -42,6 +48,8 @@ public final class ScheduledSnapshots implements AutoCloseable {
       Pattern.compile(
           "consul-(?:(\\d{1,18})-)?\\d{8}T\\d{6}Z\\.snap(?:"
               + Pattern.quote(DurableFiles.TEMPORARY_SUFFIX)
+              + "|"
+              + Pattern.quote(UNSENT_SUFFIX)
               + ")?");
 
   private static final DateTimeFormatter TIME =
@@ -52,13 +60,14 @@ public final class ScheduledSnapshots implements AutoCloseable {
   private final SnapshotSchedule schedule;
   private final Path directory;
   private final Source source;
+  private final SnapshotCommand command;
   private final BooleanSupplier leads;
   private final Clock clock;
   private final PeriodicTask task;
   private ScheduleStatus.@Nullable Attempt last;
   private List<ScheduleStatus.File> saved = List.of();
 
-  /// Writes the current state.
+  /// Writes the current state as a [SnapshotArchive].
   @FunctionalInterface
   public interface Source {
     void writeTo(OutputStream out) throws IOException;
@@ -77,6 +86,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
     this.source = source;
     this.leads = leads;
     this.clock = clock;
+    command = new SnapshotCommand(schedule.command());
 
     task =
         PeriodicTask.every("scheduled_snapshots", timers, schedule.interval(), this::saveIfLeader)
@@ -179,14 +189,54 @@ public final class ScheduledSnapshots implements AutoCloseable {
     Path target =
         directory.resolve(
             String.format(Locale.ROOT, "consul-%08d-%s.snap", sequence, TIME.format(now)));
-    DurableFiles.writeSecret(target, source::writeTo);
-    LOG.atInfo().addKeyValue("file", target).log("saved snapshot");
-    // Deletes all but the newest snapshots, and unfinished files that a crash left behind.
-    int kept = 1;
-    for (SnapshotFile file : earlier.reversed()) {
-      if (!file.isComplete() || ++kept > schedule.retain()) {
+    writeVerified(target);
+    // Deletes the previous unsent snapshot, and unfinished files that a crash left behind.
+    for (SnapshotFile file : earlier) {
+      if (!file.isComplete()) {
         Files.deleteIfExists(file.path());
       }
+    }
+    send(target);
+    LOG.atInfo().addKeyValue("file", target).log("saved snapshot");
+    int kept = 1;
+    for (SnapshotFile file : earlier.reversed()) {
+      if (file.isComplete() && ++kept > schedule.retain()) {
+        Files.deleteIfExists(file.path());
+      }
+    }
+  }
+
+  private void writeVerified(Path target) throws IOException {
+    Path temporary = Path.of(target + DurableFiles.TEMPORARY_SUFFIX);
+    DurableFiles.createDirectories(directory);
+    try {
+      try (var out = new BufferedOutputStream(DurableFiles.createSecret(temporary), 1 << 16)) {
+        source.writeTo(out);
+      }
+      DurableFiles.sync(temporary);
+      verify(temporary);
+      DurableFiles.move(temporary, target);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private static void verify(Path file) throws IOException {
+    try {
+      SnapshotArchive.verify(file);
+    } catch (IOException e) {
+      throw new IOException("failed to verify the written snapshot: " + describe(e), e);
+    }
+  }
+
+  private void send(Path file) throws IOException {
+    try {
+      command.run(file);
+    } catch (IOException e) {
+      if (Files.exists(file)) { // the command may have moved it
+        DurableFiles.move(file, Path.of(file + UNSENT_SUFFIX));
+      }
+      throw e;
     }
   }
 
@@ -201,7 +251,7 @@ public final class ScheduledSnapshots implements AutoCloseable {
     }
 
     boolean isComplete() {
-      return !path.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX);
+      return path.toString().endsWith(".snap");
     }
   }
 
@@ -222,5 +272,6 @@ public final class ScheduledSnapshots implements AutoCloseable {
   @Override
   public void close() {
     task.close();
+    command.close();
   }
 }

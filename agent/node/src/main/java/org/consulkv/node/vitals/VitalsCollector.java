@@ -250,7 +250,9 @@ public final class VitalsCollector implements Vitals {
             .orElse(0);
     long interval = schedule.interval().toMillis();
     return last == null || last.error().isEmpty()
-        ? new Backups(interval, latest, "", 0)
+        // The command of the schedule may have moved the file away.
+        ? new Backups(
+            interval, Math.max(latest, last == null ? 0 : last.time().toEpochMilli()), "", 0)
         : new Backups(interval, latest, last.error(), last.time().toEpochMilli());
   }
 }

@@ -1,18 +1,29 @@
 package org.consulkv.node.snapshot;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.consulkv.base.digest.Sha256;
+import org.consulkv.base.tar.Tar;
+import org.consulkv.config.RaftConfig.SnapshotCommandConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
 import org.consulkv.server.operator.ScheduleStatus;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +36,8 @@ class ScheduledSnapshotsTest {
   private final VirtualTime time = new VirtualTime();
   private boolean leads = true;
   private boolean diskFull;
+  private byte[] archive = archive("the state");
+  private List<String> command = List.of();
   private Runnable whileWriting = () -> {};
 
   @Test
@@ -35,7 +48,7 @@ class ScheduledSnapshotsTest {
         .containsExactly(
             "consul-00000001-20260101T010000Z.snap", "consul-00000002-20260101T020000Z.snap");
     assertThat(folder.resolve("deep/consul-00000001-20260101T010000Z.snap"))
-        .hasContent("the state");
+        .hasBinaryContent(archive);
     assertThat(Files.getPosixFilePermissions(folder.resolve("deep").resolve(names().getFirst())))
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
@@ -125,7 +138,8 @@ class ScheduledSnapshotsTest {
     assertThat(snapshots.status("s1").files())
         .extracting(file -> file.name() + " " + file.bytes())
         .containsExactly(
-            "consul-00000003-20260101T030000Z.snap 9", "consul-00000002-20260101T020000Z.snap 9");
+            "consul-00000003-20260101T030000Z.snap " + archive.length,
+            "consul-00000002-20260101T020000Z.snap " + archive.length);
   }
 
   @Test
@@ -155,9 +169,95 @@ class ScheduledSnapshotsTest {
     assertThat(names()).isEmpty();
   }
 
+  @Test
+  void discardsADamagedSnapshotAndKeepsTheOlderOne() throws IOException {
+    ScheduledSnapshots snapshots = start(HOUR, 1);
+    time.advance(HOUR);
+    byte[] flipped = archive.clone();
+    flipped[flipped.length - 6] ^= 1;
+    for (byte[] damaged :
+        List.of(
+            flipped,
+            Arrays.copyOf(archive, archive.length - 1),
+            archive("another state"),
+            new byte[0])) {
+      archive = damaged;
+      time.advance(HOUR);
+      assertThat(error(snapshots)).startsWith("failed to verify the written snapshot: ");
+      assertThat(names()).containsExactly("consul-00000001-20260101T010000Z.snap");
+    }
+  }
+
+  @Test
+  void keepsTheGoodSnapshotsAndOneMoreWhileTheCommandFails() throws IOException {
+    try (var _ = start(HOUR, 2)) {
+      time.advance(Duration.ofHours(2));
+    }
+    command = List.of("/missing/program", "--password=secret");
+    try (ScheduledSnapshots snapshots = start(HOUR, 2)) {
+      time.advance(Duration.ofHours(5));
+      assertThat(snapshots.isFailing()).isTrue();
+      assertThat(error(snapshots)).contains("/missing/program").doesNotContain("secret");
+      assertThat(snapshots.status("s1").files()).hasSize(2);
+      assertThat(names())
+          .containsExactly(
+              "consul-00000001-20260101T010000Z.snap",
+              "consul-00000002-20260101T020000Z.snap",
+              "consul-00000007-20260101T070000Z.snap.unsent");
+    }
+    command = List.of();
+    start(HOUR, 2);
+    time.advance(HOUR);
+    assertThat(names())
+        .containsExactly(
+            "consul-00000002-20260101T020000Z.snap", "consul-00000008-20260101T080000Z.snap");
+  }
+
+  @Test
+  @ProcessTier
+  void passesOnlyIntactSnapshotsToTheCommandWhichMayMoveThem() {
+    Path remote = folder.resolve("remote");
+    command = List.of("mv", "{file}", remote.toString());
+    ScheduledSnapshots snapshots = start(HOUR, 2);
+    time.advance(HOUR);
+    assertThat(error(snapshots)).isEmpty();
+    archive = archive("another state");
+    time.advance(HOUR);
+    assertThat(remote).hasBinaryContent(archive("the state"));
+  }
+
+  private static String error(ScheduledSnapshots snapshots) {
+    return Objects.requireNonNull(snapshots.status("s1").last()).error();
+  }
+
+  /// Returns an archive that has the checksum of "the state".
+  private static byte[] archive(String state) {
+    var bytes = new ByteArrayOutputStream();
+    try (var tar = new GZIPOutputStream(bytes)) {
+      add(tar, "meta.json", "{}");
+      add(tar, "state.bin", state);
+      add(tar, "SHA256SUMS", sum("{}") + "  meta.json\n" + sum("the state") + "  state.bin\n");
+      Tar.writeEnd(tar);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void add(OutputStream tar, String name, String content) throws IOException {
+    Tar.writeHeader(tar, name, content.length(), 0);
+    tar.write(content.getBytes(UTF_8));
+    Tar.writePadding(tar, content.length());
+  }
+
+  private static String sum(String content) {
+    return HexFormat.of().formatHex(Sha256.newDigest().digest(content.getBytes(UTF_8)));
+  }
+
   private ScheduledSnapshots start(Duration interval, int retain) {
     return ScheduledSnapshots.start(
-        new SnapshotSchedule(interval, retain, Optional.empty()),
+        new SnapshotSchedule(
+            interval, retain, Optional.empty(), new SnapshotCommandConfig(command, HOUR)),
         folder.resolve("deep"),
         this::write,
         () -> leads,
@@ -167,7 +267,7 @@ class ScheduledSnapshotsTest {
   }
 
   private void write(OutputStream out) throws IOException {
-    out.write("the state".getBytes(java.nio.charset.StandardCharsets.UTF_8));
+    out.write(archive);
     whileWriting.run();
     if (diskFull) {
       throw new IOException("no space left on device");

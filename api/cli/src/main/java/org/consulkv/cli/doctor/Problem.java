@@ -122,7 +122,10 @@ enum Problem {
       """),
   SNAPSHOT_FAILED(
       "The last scheduled snapshot failed",
-      "Give the agent's user a writable directory with enough space in snapshot_agent."),
+      """
+      Give the agent's user a writable directory with enough space in snapshot_agent. If its \
+      command failed, try that as the agent's user.\
+      """),
   REMOTE_SCRIPTS(
       "Everybody who reaches the API can run programs on a machine",
       "Replace enable_script_checks by enable_local_script_checks."),

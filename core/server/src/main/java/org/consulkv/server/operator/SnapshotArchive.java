@@ -2,14 +2,19 @@ package org.consulkv.server.operator;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.tar.Tar;
@@ -48,6 +53,18 @@ public final class SnapshotArchive {
     String id = term + "-" + index + "-" + at.toEpochMilli();
     var meta = new SnapshotMeta(id, index, term, peers, counter.count);
     return new SnapshotArchive(image, meta, hex(sum), at);
+  }
+
+  /// Reads a whole archive, and checks its structure and checksums as a restore does.
+  ///
+  /// @throws IOException if it is damaged or cannot be read
+  public static void verify(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file);
+        var tar = new GZIPInputStream(in, 1 << 16)) {
+      UploadedSnapshot.read(tar, OutputStream.nullOutputStream(), Long.MAX_VALUE);
+    } catch (EOFException e) {
+      throw new IOException("unexpected EOF", e);
+    }
   }
 
   public SnapshotMeta meta() {

@@ -68,7 +68,10 @@ final class UploadedSnapshot implements AutoCloseable {
     }
     boolean good = false;
     try {
-      read(decompress(in), file, limitBytes);
+      Files.delete(file); // it has only reserved the name
+      try (OutputStream state = DurableFiles.createSecret(file)) {
+        read(decompress(in), state, limitBytes);
+      }
       good = true;
       return new UploadedSnapshot(file);
     } catch (IOException e) {
@@ -140,7 +143,8 @@ final class UploadedSnapshot implements AutoCloseable {
     }
   }
 
-  private static void read(InputStream tar, Path stateFile, long limitBytes) throws IOException {
+  /// Copies the state from a decompressed archive, and verifies the checksums.
+  static void read(InputStream tar, OutputStream state, long limitBytes) throws IOException {
     long remainingBytes = limitBytes;
     Map<String, String> sums = new HashMap<>();
     Map<String, String> expected = new HashMap<>();
@@ -161,12 +165,7 @@ final class UploadedSnapshot implements AutoCloseable {
       MessageDigest digest = Sha256.newDigest();
       switch (header.name()) {
         case SnapshotArchive.META -> copySmall(tar, header, digest);
-        case SnapshotArchive.STATE -> {
-          Files.delete(stateFile); // it has only reserved the name
-          try (OutputStream out = DurableFiles.createSecret(stateFile)) {
-            copy(tar, header.size(), digest, out);
-          }
-        }
+        case SnapshotArchive.STATE -> copy(tar, header.size(), digest, state);
         case SnapshotArchive.SUMS -> expected.putAll(parse(copySmall(tar, header, digest)));
         default -> {
           // Later releases of Consul may append files.

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -43,6 +44,15 @@ class SnapshotArchiveTest {
     assertThat(new String(tar.getInputStream().readAllBytes(), UTF_8).lines())
         .containsExactly("meta.json", "state.bin", "SHA256SUMS");
     assertThat(tar.waitFor()).isZero();
+  }
+
+  @Test
+  void verifiesAFile() throws IOException {
+    byte[] bytes = archive();
+    Path file = Files.write(spool.resolve("a.snap"), bytes);
+    SnapshotArchive.verify(file);
+    Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+    assertThatThrownBy(() -> SnapshotArchive.verify(file)).hasMessage("unexpected EOF");
   }
 
   @Test
