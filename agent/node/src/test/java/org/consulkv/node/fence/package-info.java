@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.fence;
-
-import org.jspecify.annotations.NullMarked;
