@@ -245,6 +245,8 @@ final class RpcConnection {
     if (unused) {
       end("closed after being idle");
     } else if (++silentIntervals >= MAX_SILENT_INTERVALS) {
+      // After an orderly close, the kernel would still deliver the calls when the network returns.
+      boolean _ = context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
       end("no heartbeat received");
     } else if (ready) {
       var _ =

@@ -3,6 +3,7 @@ package org.consulkv.rpc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -193,6 +194,20 @@ class RpcConnectionsTest {
           .isEqualTo(request);
       assertThat(Duration.ofNanos(System.nanoTime() - start))
           .isGreaterThan(TIMEOUT.multipliedBy(4));
+    }
+  }
+
+  @Test
+  void resetsASilentConnectionSoThatItsCallsCannotArriveLater() throws Exception {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var withShortTimeout = withShortTimeout()) {
+      var _ =
+          withShortTimeout.call(
+              (InetSocketAddress) silent.getLocalSocketAddress(), "echo", Bytes.EMPTY, LONG);
+      try (Socket accepted = silent.accept()) {
+        accepted.setSoTimeout(20_000);
+        assertThatThrownBy(accepted.getInputStream()::readAllBytes).hasMessageContaining("reset");
+      }
     }
   }
 

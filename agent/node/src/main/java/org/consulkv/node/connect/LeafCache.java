@@ -4,7 +4,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -61,6 +60,7 @@ public final class LeafCache implements AutoCloseable {
   private static final Backoff RATE_LIMITED =
       Backoff.doubling(Duration.ofMillis(50), Duration.ofMillis(6400));
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+  private static final Duration NOT_YET_VALID_PAUSE = Duration.ofMinutes(5);
   private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
 
   private final CaClient ca;
@@ -265,9 +265,12 @@ public final class LeafCache implements AutoCloseable {
     finish(entry);
   }
 
-  /// A clock that is behind the signer's must not delay the renewal beyond the certificate's life.
+  /// A certificate that is not valid yet is replaced soon, because the signer's clock may be wrong.
   private Duration renewalDelay(Leaf leaf) {
-    Instant start = Collections.max(List.of(clock.now(), leaf.validAfter()));
+    Instant start = clock.now();
+    if (start.isBefore(leaf.validAfter())) {
+      return random.around(NOT_YET_VALID_PAUSE);
+    }
     long leftMillis =
         Math.max(RETRY_PAUSE.toMillis(), Duration.between(start, leaf.validBefore()).toMillis());
     return Duration.ofMillis(leftMillis * 6 / 10 + random.below(leftMillis * 3 / 10));

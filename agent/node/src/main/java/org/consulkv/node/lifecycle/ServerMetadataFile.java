@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,6 +13,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerMetadataFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Duration PERIOD = Duration.ofHours(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
   private static final Pattern FORMAT =
       Pattern.compile("\\s*\\{\\s*\"last_seen_unix\"\\s*:\\s*(\\d{1,12})\\s*}\\s*");
 
@@ -29,6 +33,9 @@ public final class ServerMetadataFile implements AutoCloseable {
   private final Clock clock;
   private final Timers timers;
   private final Executor blockingExecutor;
+  private final Instant started;
+  private final long startedNanos;
+  private @Nullable Instant written;
   private boolean closed;
   private Scheduled next;
 
@@ -37,10 +44,12 @@ public final class ServerMetadataFile implements AutoCloseable {
     this.clock = clock;
     this.timers = timers;
     this.blockingExecutor = blockingExecutor;
+    started = clock.now();
+    startedNanos = clock.nanos();
     next = schedule(Duration.ZERO);
   }
 
-  /// Writes the current time now and once an hour.
+  /// Writes the current time now, once an hour, and soon after the clock was set forward.
   ///
   /// @param blockingExecutor runs writes to the disk, which may take long
   public static ServerMetadataFile start(
@@ -87,9 +96,16 @@ public final class ServerMetadataFile implements AutoCloseable {
     if (closed) {
       return;
     }
-    next = schedule(PERIOD);
+    next = schedule(CHECK_INTERVAL);
+    // A time that is too early would keep the server from starting once the clock is correct.
+    Instant now =
+        Collections.max(List.of(clock.now(), started.plusNanos(clock.nanos() - startedNanos)));
+    if (written != null && Duration.between(written, now).abs().compareTo(PERIOD) < 0) {
+      return;
+    }
+    written = now;
     try {
-      MirroredFile.of(file).write("{\"last_seen_unix\":" + clock.now().getEpochSecond() + "}");
+      MirroredFile.of(file).write("{\"last_seen_unix\":" + now.getEpochSecond() + "}");
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("file", file)

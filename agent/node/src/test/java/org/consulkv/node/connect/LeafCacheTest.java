@@ -140,14 +140,14 @@ class LeafCacheTest {
   }
 
   @Test
-  void renewsInTimeIfItsClockIsBehindThatOfTheServers() {
+  void soonRenewsACertificateThatIsNotValidYet() {
     var delivered = new CompletableFuture<Void>();
     ca.delivery = delivered;
     var first = cache.get("web", "", 0);
     time.moveWallClock(Duration.ofDays(-30));
     delivered.complete(null);
     var renewed = cache.get("web", "", first.resultNow().index());
-    time.advance(LIFE);
+    time.advance(Duration.ofMinutes(10));
     assertThat(renewed).isDone();
   }
 

@@ -40,6 +40,30 @@ class ServerMetadataFileTest {
   }
 
   @Test
+  void acceptsAServerWhoseClockWasBehindUntilItStopped() {
+    try (DataDirectory directory = DataDirectory.open(folder);
+        ServerMetadataFile _ = ServerMetadataFile.start(directory, time, time, Runnable::run)) {
+      time.moveWallClock(Duration.ofDays(-30));
+      time.advance(Duration.ofHours(8));
+      time.moveWallClock(Duration.ofDays(30));
+      assertThatCode(() -> ServerMetadataFile.requireRecent(directory, MAX, time.now()))
+          .doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void acceptsAServerWhoseClockWasCorrectedAfterItsStart() {
+    try (DataDirectory directory = DataDirectory.open(folder);
+        ServerMetadataFile _ = ServerMetadataFile.start(directory, time, time, Runnable::run)) {
+      time.advance(Duration.ofSeconds(1));
+      time.moveWallClock(Duration.ofDays(30));
+      time.advance(Duration.ofSeconds(10));
+      assertThatCode(() -> ServerMetadataFile.requireRecent(directory, MAX, time.now()))
+          .doesNotThrowAnyException();
+    }
+  }
+
+  @Test
   void doesNotWriteOnTheTimerThread() {
     Deque<Runnable> writes = new ArrayDeque<>();
     try (DataDirectory directory = DataDirectory.open(folder);
