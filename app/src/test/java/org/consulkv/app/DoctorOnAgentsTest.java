@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.testkit.machine.Await;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @ProcessTier
 class DoctorOnAgentsTest {
+  private static final String PAIR = "server = true bootstrap_expect = 2";
+
   @TempDir Path folder;
 
   /// Ignores the findings that depend on the machine of the test.
@@ -57,6 +61,69 @@ class DoctorOnAgentsTest {
       Await.until(() -> doctor(client).contains("1 of 3 voters answered"));
       assertThat(doctor(first)).contains("s2 at 127.0.0.1:", "s3 at 127.0.0.1:");
     }
+  }
+
+  @Test
+  void namesTheCauseOnAClientAgentThatCannotLookUpTokens() throws IOException {
+    String settings =
+        """
+         acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }
+        performance { rpc_hold_timeout = "100ms" }
+        encrypt = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s="
+        """;
+    try (var cluster = new TestCluster(folder)) {
+      TestAgent first = cluster.start("s1", PAIR + settings);
+      TestAgent second = cluster.start("s2", PAIR + settings);
+      TestAgent client = cluster.start("c", TestCluster.CLIENT + settings);
+      TestAgent stranger = cluster.start("x", TestCluster.CLIENT + settings.replace("pUq", "abc"));
+      Await.until(() -> doctor(first, "-token=root").contains("healthy voters: 2 of 2"));
+      assertThat(awaitFirst(stranger, "[gossip-key]")).doesNotContain("token");
+
+      cluster.stop(second);
+      assertThat(awaitFirst(first, "[no-leader]"))
+          .contains("majority is lost")
+          .doesNotContain("token");
+      assertThat(awaitFirst(client, "[no-leader]")).doesNotContain("token");
+    }
+  }
+
+  @Test
+  void namesAnExpiredCertificateOnBothSides() throws IOException, GeneralSecurityException {
+    var authority = new TestCertificateAuthority(folder);
+    authority.certify("valid", "server.dc1.consul");
+    authority.issueExpired();
+    authority.certify("expired", "server.dc1.consul");
+    String tls =
+        """
+         ca_file = "%1$s/ca.pem" cert_file = "%1$s/valid.pem" key_file = "%1$s/valid-key.pem"
+        verify_incoming = true verify_outgoing = true verify_server_hostname = true
+        """
+            .formatted(folder);
+    try (var cluster = new TestCluster(folder)) {
+      cluster.start("s1", PAIR + tls);
+      cluster.start("s2", PAIR + tls.replace("/valid", "/expired"));
+
+      for (TestAgent asked : cluster.agents()) {
+        assertThat(awaitFirst(asked, "[certificate-expires]"))
+            .containsPattern("- s2.* expired")
+            .doesNotContain("[server-down]", "Exception");
+      }
+    }
+  }
+
+  /// Returns the first report that begins with this finding.
+  private static String awaitFirst(TestAgent agent, String id) {
+    var report = new AtomicReference<>("");
+    Await.until(
+        Duration.ofSeconds(40),
+        () ->
+            report
+                .updateAndGet(_ -> doctor(agent, "-token=root"))
+                .lines()
+                .limit(1)
+                .anyMatch(line -> line.endsWith(id)),
+        () -> id + " is the first finding of:\n" + report);
+    return report.toString();
   }
 
   @Test

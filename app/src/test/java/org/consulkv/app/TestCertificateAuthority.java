@@ -16,6 +16,7 @@ import org.consulkv.pki.Issuer;
 final class TestCertificateAuthority {
   private final Path folder;
   private final Issuer issuer;
+  private InstantSource clock = InstantSource.system();
 
   TestCertificateAuthority(Path folder) throws IOException, GeneralSecurityException {
     this.folder = folder;
@@ -33,6 +34,11 @@ final class TestCertificateAuthority {
     write(name + "-key.pem", Issuer.pem(keys.getPrivate()));
   }
 
+  /// Lets the following certificates end before now.
+  void issueExpired() {
+    clock = InstantSource.offset(InstantSource.system(), Duration.ofDays(-2));
+  }
+
   private String signed(String name, String host, boolean authority, PublicKey key)
       throws GeneralSecurityException {
     return issuer.sign(
@@ -46,7 +52,7 @@ final class TestCertificateAuthority {
             List.of(),
             Duration.ofDays(1)),
         key,
-        InstantSource.system());
+        clock);
   }
 
   private void write(String name, String pem) throws IOException {

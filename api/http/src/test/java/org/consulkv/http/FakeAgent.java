@@ -208,6 +208,11 @@ final class FakeAgent implements Agent {
             List.of());
     return new Vitals() {
       @Override
+      public boolean storesTokens() {
+        return true;
+      }
+
+      @Override
       public List<String> faults() {
         return List.of();
       }

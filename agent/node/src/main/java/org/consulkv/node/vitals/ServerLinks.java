@@ -8,10 +8,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.AddressFormat;
@@ -40,6 +42,12 @@ public record ServerLinks(
 
   private static final int LEFT = 3;
   private static final int FAILED = 4;
+  private static final int ATTEMPTS = 10;
+
+  /// Shorter than the time after which TCP repeats its first packet.
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+
+  private record Connections(String error, int attempts, int lost, long fastestMicros) {}
 
   /// Tries the server port with a call, which includes TLS, and the gossip port with a connection.
   CompletableFuture<List<Link>> probe(Duration timeout) {
@@ -65,27 +73,50 @@ public record ServerLinks(
     CompletableFuture<String> call =
         rpc.call(address(server, serverPort(server)), DESCRIBE.name(), Bytes.EMPTY, timeout)
             .handle((_, failure) -> failure == null ? "" : reason(failure));
-    CompletableFuture<String> gossip =
+    CompletableFuture<Connections> gossip =
         CompletableFuture.supplyAsync(
-            () -> connect(address(server, server.port()), timeout), Thread::startVirtualThread);
+            () -> measure(address(server, server.port()), timeout), Thread::startVirtualThread);
     return call.thenCombine(
         gossip,
-        (callError, gossipError) ->
+        (callError, connections) ->
             new Link(
                 server.name(),
                 server.status() == FAILED,
                 AddressFormat.hostPort(server.address(), serverPort(server)),
                 callError,
                 AddressFormat.hostPort(server.address(), server.port()),
-                gossipError));
+                connections.error(),
+                connections.attempts(),
+                connections.lost(),
+                connections.fastestMicros()));
   }
 
-  private static String connect(InetSocketAddress address, Duration timeout) {
+  /// The other kernel accepts a connection, so a busy server does not look like a bad network.
+  private Connections measure(InetSocketAddress address, Duration timeout) {
+    long lastStart = clock.nanos() + timeout.minus(ATTEMPT_TIMEOUT).toNanos();
+    var nanos = new LongSummaryStatistics();
+    int attempts = 0;
+    int lost = 0;
+    try {
+      connect(address, timeout);
+      for (; attempts < ATTEMPTS && clock.nanos() - lastStart < 0; attempts++) {
+        long start = clock.nanos();
+        try {
+          connect(address, ATTEMPT_TIMEOUT);
+          nanos.accept(clock.nanos() - start);
+        } catch (SocketTimeoutException _) {
+          lost++;
+        }
+      }
+    } catch (IOException e) {
+      return new Connections(reason(e), 0, 0, 0);
+    }
+    return new Connections("", attempts, lost, nanos.getCount() == 0 ? 0 : nanos.getMin() / 1000);
+  }
+
+  private static void connect(InetSocketAddress address, Duration timeout) throws IOException {
     try (var socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(address, (int) timeout.toMillis());
-      return "";
-    } catch (IOException e) {
-      return reason(e);
     }
   }
 

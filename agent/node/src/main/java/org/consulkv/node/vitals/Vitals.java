@@ -17,6 +17,9 @@ public interface Vitals {
   /// read them, so they are fixed words. Does not block.
   List<String> faults();
 
+  /// Whether this agent can check tokens without a leader.
+  boolean storesTokens();
+
   /// Lets each server of the datacenter examine itself.
   ///
   /// @param token needs `operator:read`, which each server checks

@@ -150,6 +150,11 @@ public final class VitalsCollector implements Vitals {
     return faults;
   }
 
+  @Override
+  public boolean storesTokens() {
+    return server.filter(it -> it.conditions().health().condition().hasValidState()).isPresent();
+  }
+
   private AgentVitals examine() {
     AgentConfig now = config.get();
     CompletableFuture<List<Link>> reached = links.probe(PROBE_TIMEOUT);

@@ -34,6 +34,7 @@ final class Diagnosis {
   private static final Duration RENEWAL_OVERDUE = Duration.ofHours(12);
 
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
+  private static final Duration RECENT_REPAIR = Duration.ofDays(1);
 
   /// Leaves a daily job an hour to be late.
   private static final Duration RECENT_SNAPSHOT = Duration.ofHours(25);
@@ -50,8 +51,11 @@ final class Diagnosis {
 
   private final List<JsonObject> servers;
 
-  /// Servers that were reported as failed. Their other symptoms are left out.
+  /// Names and addresses of the servers that were reported as failed or sick. Their other symptoms
+  /// are left out.
   private final Set<String> down = new HashSet<>();
+
+  private final Set<String> sick = new HashSet<>();
 
   Diagnosis(Facts facts, Report report) {
     this.facts = facts;
@@ -68,7 +72,12 @@ final class Diagnosis {
   }
 
   void run() {
-    leader();
+    sick.addAll(Sickness.ofServers(agents, report));
+    down.addAll(sick);
+    var network = new Reachability(agents, report);
+    down.addAll(network.run());
+    facts.agent().ifPresentOrElse(this::pool, this::publicFaults);
+    leader(network);
     failedMembers();
     releases();
     facts.health().ifPresent(this::health);
@@ -77,9 +86,12 @@ final class Diagnosis {
     for (JsonObject agent : agents) {
       String node = agent.text("Node");
       report.examined(node);
-      links(node, agent.objects("Links"));
+
       replica(node, agent.object("Replica"));
-      disk(node, agent.object("Disk"), agent.isTrue("Server"));
+      if (!sick.contains(node)) {
+        disk(node, agent.object("Disk"), agent.isTrue("Server"));
+        repair(agent);
+      }
       protection(node, agent.object("Protection"));
       token(Problem.AGENT_TOKEN, agent, "AgentToken", "node:write for its node");
       for (JsonObject certificate : agent.objects("Certificates")) {
@@ -92,18 +104,44 @@ final class Diagnosis {
         .ifPresent(own -> token(Problem.DNS_TOKEN, own, "DNSToken", "node:read and service:read"));
   }
 
-  private void leader() {
-    facts
-        .agent()
-        .filter(own -> !own.isTrue("Server") && own.objects("Links").isEmpty())
-        .ifPresent(own ->
-            report.add(
-                CRITICAL,
-                Problem.NO_SERVERS,
-                own.text("Node")
-                    + " knows "
-                    + (own.number("Members") - 1)
-                    + " other client agents"));
+  private void pool(JsonObject own) {
+    String joinError = own.text("JoinError");
+    if (own.list("Faults").contains("gossip-key")) {
+      report.cause(Problem.GOSSIP_KEY, own.text("Node") + ": " + joinError);
+    } else if (!own.isTrue("Server") && own.objects("Links").isEmpty()) {
+      report.cause(
+          Problem.NO_SERVERS,
+          own.text("Node")
+              + " knows "
+              + (own.number("Members") - 1)
+              + " other client agents"
+              + (joinError.isEmpty() ? "" : "; " + joinError));
+    } else {
+      unanswered();
+    }
+  }
+
+  private void publicFaults() {
+    for (String fault : facts.faults()) {
+      report.cause(
+          Sickness.problem(fault), "this agent reports " + fault + "; its log has details");
+    }
+    if (facts.faults().isEmpty()) {
+      unanswered();
+    }
+  }
+
+  private void unanswered() {
+    if (Reachability.isExpiry(facts.leaderError())) {
+      report.cause(
+          Problem.CERTIFICATE_EXPIRES,
+          "the certificate of a server has expired, or is not valid yet");
+    } else if (!facts.leaderError().isEmpty()) {
+      report.add(CRITICAL, Problem.NO_SERVER_ANSWERS, facts.leaderError());
+    }
+  }
+
+  private void leader(Reachability network) {
     if (!facts.leader().equals(Optional.of(""))) {
       return;
     }
@@ -112,10 +150,15 @@ final class Diagnosis {
     long answering = servers.stream().filter(it -> it.object("Replica").isTrue("Voter")).count();
     String evidence;
     if (facts.servers().isEmpty() || servers.isEmpty()) {
-      evidence = "/v1/status/leader is empty";
+      evidence = "no majority of the servers has elected a leader";
     } else if (voters > 0) {
       evidence =
-          answering + " of " + voters + " voters answered; an election needs " + (voters / 2 + 1);
+          answering
+              + " of "
+              + voters
+              + " voters answered; an election needs "
+              + (voters / 2 + 1)
+              + (answering > voters / 2 ? "" : ", so the majority is lost or cut off");
     } else if (expected > 0) {
       evidence =
           "the cluster has not formed: "
@@ -127,6 +170,7 @@ final class Diagnosis {
       evidence = "the cluster has not formed, and no server has bootstrap_expect";
     }
     report.add(CRITICAL, Problem.NO_LEADER, evidence);
+    network.silent().forEach(server -> report.add(CRITICAL, Problem.NO_LEADER, server));
   }
 
   private long largest(String field) {
@@ -134,21 +178,7 @@ final class Diagnosis {
   }
 
   private void failedMembers() {
-    for (JsonObject link : facts.agent().map(own -> own.objects("Links")).orElse(List.of())) {
-      if (link.isTrue("Failed") && down.add(link.text("Node"))) {
-        String error = link.text("ServerError");
-        report.add(
-            WARNING,
-            Problem.SERVER_DOWN,
-            link.text("Node")
-                + " at "
-                + link.text("ServerAddress")
-                + ": "
-                + (error.isEmpty()
-                    ? "it answers calls, but no gossip at " + link.text("GossipAddress")
-                    : error));
-      }
-    }
+
     for (JsonObject member : facts.members()) {
       if (member.number("Status") == FAILED && !down.contains(member.text("Name"))) {
         String evidence = member.text("Name") + " at " + member.text("Address");
@@ -187,7 +217,9 @@ final class Diagnosis {
     for (JsonObject server : health.objects("Servers")) {
       voters += server.isTrue("Voter") ? 1 : 0;
       healthyVoters += server.isTrue("Voter") && server.isTrue("Healthy") ? 1 : 0;
-      if (server.isTrue("Healthy") || down.contains(server.text("Name"))) {
+      if (server.isTrue("Healthy")
+          || down.contains(server.text("Name"))
+          || down.contains(server.text("Address"))) {
         continue;
       }
       String named = server.text("Name") + " at " + server.text("Address");
@@ -220,24 +252,13 @@ final class Diagnosis {
     }
   }
 
-  private void links(String node, List<JsonObject> links) {
-    for (JsonObject link : links) {
-      for (String port : List.of("Server", "Gossip")) {
-        String error = link.text(port + "Error");
-        if (!error.isEmpty() && !down.contains(link.text("Node"))) {
-          report.add(
-              CRITICAL,
-              Problem.PORT_UNREACHABLE,
-              "from "
-                  + node
-                  + " to "
-                  + link.text("Node")
-                  + " at "
-                  + link.text(port + "Address")
-                  + ": "
-                  + error);
-        }
-      }
+  private void repair(JsonObject agent) {
+    long repaired = agent.object("Disk").number("RepairedMillis");
+    if (repaired > 0 && agent.number("TimeMillis") - repaired < RECENT_REPAIR.toMillis()) {
+      report.add(
+          WARNING,
+          Problem.DAMAGE_REPAIRED,
+          agent.text("Node") + " set its files aside at " + time(repaired));
     }
   }
 
@@ -278,7 +299,13 @@ final class Diagnosis {
     }
     String place = node + ", " + disk.text("Path") + ": ";
     if (!disk.text("Error").isEmpty()) {
-      report.add(CRITICAL, Problem.DISK_FAILING, place + disk.text("Error"));
+      String error = disk.text("Error");
+      if (error.startsWith("no answer within")) {
+        report.cause(Problem.DISK_HUNG, place + error);
+      } else {
+        boolean full = error.contains("No space left") || error.contains("quota exceeded");
+        report.cause(full ? Problem.DISK_FULL : Problem.DISK_FAILING, place + error);
+      }
       return;
     }
     long free = disk.number("FreeBytes");
@@ -355,11 +382,13 @@ final class Diagnosis {
     long end = certificate.number("ExpiresMillis");
     long left = end - nowMillis;
     Duration limit = certificate.isTrue("Renewed") ? RENEWAL_OVERDUE : CERTIFICATE_WARNING;
-    if (left < limit.toMillis()) {
+    if (left < 0) {
+      report.cause(Problem.CERTIFICATE_EXPIRES, named + " expired at " + time(end));
+    } else if (left < limit.toMillis()) {
       report.add(
           left < CERTIFICATE_CRITICAL.toMillis() ? CRITICAL : WARNING,
           Problem.CERTIFICATE_EXPIRES,
-          named + (left < 0 ? " expired at " : " expires at ") + time(end));
+          named + " expires at " + time(end));
     }
   }
 

@@ -9,8 +9,8 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
 
-/// Collects facts with at most five requests, whatever the size of the cluster. A request that
-/// fails leaves a gap in the report, and the others are still sent.
+/// Collects facts with at most six requests, whatever the size of the cluster. A request that fails
+/// leaves a gap in the report, and the others are still sent.
 ///
 /// Threading: confined to one thread.
 final class Examination {
@@ -20,13 +20,19 @@ final class Examination {
   private static final String MEMBERS = "failed members and releases";
   private static final String UNKNOWN_TOKEN =
       """
-      The servers do not know this token. A new cluster has no tokens until it has a leader, and a \
-      restored one has those of the snapshot.\
+      The servers do not know this token. A restored cluster has the tokens of its snapshot.\
       """;
   private static final int UNHEALTHY = 429;
 
   private final Client client;
   private final Report report;
+  private String leaderError = "";
+  private boolean leaderless;
+
+  /// Whether a refusal says nothing about the token, because the agent cannot look it up.
+  private boolean unverifiable;
+
+  private boolean reportedUnverifiable;
 
   /// The collected facts. A part that could not be read is empty.
   ///
@@ -34,12 +40,16 @@ final class Examination {
   /// @param leader its address, or an empty text if the servers know none
   /// @param servers the elements of `/v1/operator/vitals`
   /// @param health autopilot's view
+  /// @param leaderError why the agent could not ask a server for the leader
+  /// @param faults of an agent whose vitals could not be read
   record Facts(
       Optional<JsonObject> agent,
       Optional<String> leader,
       List<JsonObject> servers,
       Optional<JsonObject> health,
-      List<JsonObject> members) {}
+      List<JsonObject> members,
+      String leaderError,
+      List<String> faults) {}
 
   Examination(Client client, Report report) {
     this.client = client;
@@ -52,6 +62,11 @@ final class Examination {
     try {
       first = client.get("/v1/agent/vitals").send();
     } catch (ClientError e) {
+      if (Reachability.isExpiry(e.text())) {
+        report.cause(
+            Problem.CERTIFICATE_EXPIRES,
+            "the HTTPS certificate of the agent has expired, or is not valid yet");
+      }
       report.skip("the agent and its cluster", e.text(), adviceForConnection(e.text()));
       return Optional.empty();
     }
@@ -60,13 +75,12 @@ final class Examination {
       report.skip("the agent and its cluster", error, adviceForConnection(error));
       return Optional.empty();
     }
-    Optional<JsonObject> agent = read("this agent", AGENT_READ, () -> first, Examination::object);
     Optional<String> leader =
-        read(
-            "the leader",
-            "",
-            client.get("/v1/status/leader").param("stale", "")::send,
-            response -> JsonObject.textOf(response.json()));
+        read("the leader", "", this::askForLeader, response -> JsonObject.textOf(response.json()));
+    leaderless = leader.orElse("").isEmpty();
+    JsonObject open = leaderless || first.status() != 200 ? publicFacts() : new JsonObject();
+    unverifiable = leaderless && !open.isTrue("StoresTokens");
+    Optional<JsonObject> agent = read("this agent", AGENT_READ, () -> first, Examination::object);
     List<JsonObject> servers = servers();
     Optional<JsonObject> health =
         leader
@@ -77,7 +91,39 @@ final class Examination {
                     OPERATOR_READ,
                     client.get("/v1/operator/autopilot/health")::send,
                     Examination::object));
-    return Optional.of(new Facts(agent, leader, servers, health, members(agent)));
+    List<String> faults = open.list("Faults").stream().map(JsonObject::textOf).toList();
+    return Optional.of(
+        new Facts(agent, leader, servers, health, members(agent), leaderError, faults));
+  }
+
+  private Response askForLeader() {
+    Response response = client.get("/v1/status/leader").param("stale", "").send();
+    if (response.status() >= 500) {
+      leaderError = response.unexpected().text();
+    }
+    return response;
+  }
+
+  /// Agents of release 1.0.0 lack the route.
+  private JsonObject publicFacts() {
+    try {
+      Response response = client.get("/v1/internal/faults").send();
+      return response.status() == 200 ? object(response) : new JsonObject();
+    } catch (ClientError e) {
+      report.skip("the faults of this agent", e.text(), adviceForConnection(e.text()));
+      return new JsonObject();
+    }
+  }
+
+  private void skipUnverifiable() {
+    if (!reportedUnverifiable) {
+      reportedUnverifiable = true;
+      report.skip(
+          "everything that access control protects",
+          "the agent cannot look up permissions while it reaches no leader",
+          "Repair the problems above. For details, run the command on a server that was running"
+              + " before the outage, or read the logs.");
+    }
   }
 
   private List<JsonObject> servers() {
@@ -108,7 +154,11 @@ final class Examination {
             .orElse(1L);
     if (members.isPresent() && members.get().size() < expected) {
       String reason = "the token may read only " + members.get().size() + " of the members";
-      report.skip(MEMBERS, reason, adviceForToken(NODE_READ));
+      if (unverifiable) {
+        skipUnverifiable();
+      } else {
+        report.skip(MEMBERS, reason, adviceForToken(NODE_READ));
+      }
     }
     return members.orElse(List.of());
   }
@@ -130,7 +180,12 @@ final class Examination {
       }
       ClientError error = response.unexpected();
       if (response.status() == 403 && !rule.isEmpty()) {
-        advice = error.text().contains("ACL not found") ? UNKNOWN_TOKEN : adviceForToken(rule);
+        boolean unknown = error.text().contains("ACL not found");
+        if (unverifiable || (leaderless && unknown)) {
+          skipUnverifiable();
+          return Optional.empty();
+        }
+        advice = unknown ? UNKNOWN_TOKEN : adviceForToken(rule);
       }
       throw error;
     } catch (ClientError e) {

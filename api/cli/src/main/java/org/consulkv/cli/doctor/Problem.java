@@ -2,14 +2,34 @@ package org.consulkv.cli.doctor;
 
 import java.util.Locale;
 
-/// The kinds of findings, in the order of the report. The guide has a row for each.
+/// The kinds of findings, in the order of the report among those of equal rank. The guide has a row
+/// for each.
 enum Problem {
+  GOSSIP_KEY(
+      "The gossip key of the agent is not that of the cluster",
+      """
+      Set encrypt to a key that "consul keyring -list" shows on a server. Stop the agent, delete \
+      serf/*.keyring in its data directory, which takes precedence, and start it.\
+      """),
   NO_SERVERS(
       "The agent knows no server",
       """
       Check that the servers run, and that retry_join names them. Port 8301 must be open for TCP \
       and UDP, and encrypt and datacenter must be those of the servers. The agent's log says why \
       a join failed.\
+      """),
+  AWAITS_VOTERS(
+      "A server has damaged data, and waits for servers that may have the only intact copy",
+      """
+      Start the servers that it waits for, or repair the network to them. "consul operator raft \
+      recover" would lose the acknowledged writes that are intact only there: use it only if \
+      their disks are lost for good.\
+      """),
+  FILES_DAMAGED(
+      "The files of a server are damaged",
+      """
+      Keep its files, and check its disk. It repairs itself while the other servers have a \
+      leader. If this lasts, follow "The repair does not start" in the guide to sick servers.\
       """),
   NO_LEADER(
       "The cluster has no leader, so it accepts no writes",
@@ -19,10 +39,10 @@ enum Problem {
       majority" in the operations guide.\
       """),
   DATA_DIFFERS(
-      "The data of a server differs from the leader's",
+      "The data of a server differs from that of the others",
       """
-      This is a bug. The leader's log names the server. Follow "The data of a server differs" in \
-      the operations guide.\
+      This is a bug, or a fault of the hardware. Follow "The data of a server differs" in the \
+      operations guide.\
       """),
   CONSUL_SERVER(
       "A server of Consul runs in the pool, so its agents may read outdated data",
@@ -30,8 +50,20 @@ enum Problem {
       Stop it, and disable its service. Then run "consul migrate switch" again, which removes it \
       from the pool and changes the gossip key.\
       """),
+  NETWORK_LOSSY(
+      "The network between agents loses packets",
+      """
+      Check the links, their load and the counters of "ip -s link" on both machines. Requests \
+      are slow meanwhile, and the leader may change.\
+      """),
+  NETWORK_PARTITIONED(
+      "The network is partitioned: some agents cannot reach a server that runs",
+      """
+      Check routes and firewalls between these machines, in both directions. A restart of the \
+      server does not help.\
+      """),
   SERVER_DOWN(
-      "A server has failed",
+      "A server has failed, or is cut off from the network",
       """
       Start it, or repair the network to it. If it will not return, start a new server and run \
       "consul force-leave NAME".\
@@ -41,6 +73,29 @@ enum Problem {
       """
       Check that the server runs, and that firewalls and its advertise_addr let all agents reach \
       the port. If the error concerns TLS, compare the certificates and authorities of both agents.\
+      """),
+  NO_SERVER_ANSWERS(
+      "No server answers the agent",
+      """
+      Start the servers, or repair the network to their port 8300. If the error concerns TLS, \
+      compare the certificates and authorities of both agents.\
+      """),
+  NETWORK_SLOW(
+      "The network between agents is slow",
+      """
+      Every write waits for a round trip between servers. Check the load of the links, and keep \
+      a datacenter in one region.\
+      """),
+  APPLY_STUCK(
+      "A server is stuck, and does not apply committed writes",
+      """
+      If this lasts, save the output of "consul debug" on that server for a bug report, and \
+      restart it.\
+      """),
+  SERVER_REPAIRING(
+      "A server is repairing damaged data",
+      """
+      Keep the other servers running until it has finished, and check its disk.\
       """),
   SERVER_UNHEALTHY(
       "A server does not keep up with the leader",
@@ -63,17 +118,28 @@ enum Problem {
       At 100 % the cluster refuses writes. Delete data, or restart one server after the other with \
       a larger heap, such as CONSUL_JAVA_OPTS=-Xmx8g.\
       """),
+  DISK_HUNG(
+      "A disk hangs",
+      """
+      Check the volume and the kernel's log on that machine. A stalled server returns by itself \
+      when its disk works.\
+      """),
   DISK_FAILING(
-      "A data directory cannot be used",
+      "A disk fails, or a data directory cannot be used",
       "Check its permissions, its free space and the kernel's log on that machine."),
   DISK_FULL(
-      "A disk is nearly full",
+      "A disk is full or nearly full",
       "Free some space or enlarge the volume. A server with a full disk cannot store writes."),
   DISK_SLOW(
       "The disk of a server is slow",
       """
       Every write waits for the disks of a majority. Move the data directory to an SSD, or move \
       other programs off that disk.\
+      """),
+  DAMAGE_REPAIRED(
+      "A server has recently repaired damaged data",
+      """
+      Check its disk and its memory. Then move raft/damaged out of its data directory.\
       """),
   CERTIFICATE_EXPIRES(
       "A certificate expires soon, has expired or cannot be read",

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.json.JsonObject;
 
@@ -18,19 +19,30 @@ import org.consulkv.cli.json.JsonObject;
 final class Report {
   private static final int MAX_EVIDENCE = 10;
   private static final int WIDTH = 100;
+  private static final Comparator<Evidence> RANK =
+      Comparator.comparing(Evidence::symptom).thenComparing(Evidence::severity);
+
+  /// Libraries and older agents put the names of exceptions into their messages.
+  private static final Pattern EXCEPTION =
+      Pattern.compile("\\b(?:[a-z0-9]+\\.){1,12}([A-Z][\\w$]*)(?:Exception|Error)\\b");
 
   enum Severity {
     CRITICAL,
     WARNING
   }
 
-  private record Evidence(Severity severity, String text) {}
+  /// @param symptom false for a fault that can explain other findings
+  private record Evidence(boolean symptom, Severity severity, String text) {}
 
   /// All occurrences of a problem.
   ///
   /// @param evidence the most severe first
   /// @param omitted the number of further occurrences
-  private record Finding(Problem problem, Severity severity, List<String> evidence, int omitted) {}
+  private record Finding(Problem problem, Evidence first, List<String> evidence, int omitted) {
+    Severity severity() {
+      return first.severity();
+    }
+  }
 
   /// Something that could not be examined.
   private record Gap(String subject, String reason, String advice) {}
@@ -45,13 +57,31 @@ final class Report {
   }
 
   void add(Severity severity, Problem problem, String evidence) {
+    add(problem, new Evidence(true, severity, plain(evidence)));
+  }
+
+  private void add(Problem problem, Evidence evidence) {
     if (!ignored.contains(problem)) {
-      found.computeIfAbsent(problem, _ -> new ArrayList<>()).add(new Evidence(severity, evidence));
+      found.computeIfAbsent(problem, _ -> new ArrayList<>()).add(evidence);
     }
   }
 
+  /// Adds a critical finding that precedes its possible symptoms, such as a missing leader.
+  void cause(Problem problem, String evidence) {
+    add(problem, new Evidence(false, Severity.CRITICAL, plain(evidence)));
+  }
+
   void skip(String subject, String reason, String advice) {
-    gaps.add(new Gap(subject, reason.strip(), advice));
+    gaps.add(new Gap(subject, plain(reason), advice));
+  }
+
+  /// Replaces the name of an exception by its words, which may be the only explanation.
+  private static String plain(String text) {
+    return EXCEPTION
+        .matcher(text.strip())
+        .replaceAll(name ->
+            name.group(1).replaceAll("(?<=[a-z])(?=[A-Z])|\\$", " ").toLowerCase(Locale.ROOT)
+                + " error");
   }
 
   void examined(String node) {
@@ -69,19 +99,15 @@ final class Report {
   private List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
     found.forEach((problem, all) -> {
-      List<Evidence> shown =
-          all.stream()
-              .sorted(Comparator.comparing(Evidence::severity))
-              .limit(MAX_EVIDENCE)
-              .toList();
+      List<Evidence> shown = all.stream().sorted(RANK).limit(MAX_EVIDENCE).toList();
       findings.add(
           new Finding(
               problem,
-              shown.getFirst().severity(),
+              shown.getFirst(),
               shown.stream().map(Evidence::text).toList(),
               all.size() - shown.size()));
     });
-    findings.sort(Comparator.comparing(Finding::severity));
+    findings.sort(Comparator.comparing(Finding::first, RANK));
     return findings;
   }
 

@@ -78,6 +78,9 @@ public final class AutopilotState extends ClientCommand {
     line(text, "      Node Type:       ", server.text("NodeType"));
     line(text, "      Node Status:     ", server.text("NodeStatus"));
     line(text, "      Healthy:         ", server.text("Healthy"));
+    if (server.get("Condition") instanceof JsonObject condition) {
+      line(text, "      Condition:       ", RaftListPeers.conditionText(condition));
+    }
     line(text, "      Last Contact:    ", server.text("LastContact"));
     line(text, "      Last Term:       ", server.text("LastTerm"));
     line(text, "      Last Index:      ", server.text("LastIndex"));

@@ -69,10 +69,21 @@ public final class RaftListPeers extends ClientCommand {
           row.addAll(progress(server.text("ID"), health));
         }
         table.row(row.toArray(String[]::new));
+        if (server.get("Condition") instanceof JsonObject condition) {
+          terminal.error("Warning: " + row.getFirst() + " is sick: " + conditionText(condition));
+        }
       }
     }
     terminal.print(table.toString());
     return ExitCode.OK;
+  }
+
+  static String conditionText(JsonObject condition) {
+    return condition.text("Cause")
+        + " ("
+        + condition.text("Detail")
+        + "); "
+        + condition.text("Advice");
   }
 
   /// Autopilot's report of each server by its ID. The status is 429 while one is unhealthy.

@@ -38,6 +38,7 @@ class DoctorTest {
   private final JsonObject health =
       new JsonObject().put("FailureTolerance", 1).put("Servers", peers);
   private final Map<String, Integer> refused = new HashMap<>();
+  private final JsonObject open = new JsonObject();
   private String refusal = "refused";
   private String leader = "10.0.0.1:8300";
   private String out = "";
@@ -93,6 +94,13 @@ class DoctorTest {
     return own.objects("Links").getFirst();
   }
 
+  /// Only another server reports the condition.
+  private void sick(String cause, String... awaited) {
+    JsonObject condition = parse("{'Node':'s3','Detail':'d'}").put("Cause", cause);
+    server(0).put("Conditions", List.of(condition.put("Awaited", List.of(awaited))));
+    peers.getLast().put("Healthy", false);
+  }
+
   private void backups(long interval, long latest) {
     servers.forEach(it ->
         it.object("Vitals")
@@ -104,11 +112,18 @@ class DoctorTest {
   private int run(String... flags) {
     try (var agent = new FakeAgent()) {
       Map.of(
-              "agent/vitals", own,
-              "status/leader?stale=", leader,
-              "operator/vitals", servers,
-              "operator/autopilot/health", health,
-              "internal/ui/agents", members)
+              "agent/vitals",
+              own,
+              "internal/faults",
+              open,
+              "status/leader?stale=",
+              leader,
+              "operator/vitals",
+              servers,
+              "operator/autopilot/health",
+              health,
+              "internal/ui/agents",
+              members)
           .forEach((path, body) -> {
             int status = refused.getOrDefault(path, 200);
             String text = status == 200 ? JsonWriter.compact(body) : refusal;
@@ -178,6 +193,39 @@ class DoctorTest {
             t -> {
               t.peers.removeLast();
               t.health.put("FailureTolerance", 0);
+            }),
+        new Case(
+            "critical gossip-key c: no key",
+            t -> t.own.put("Faults", List.of("gossip-key")).put("JoinError", "no key")),
+        new Case(
+            "critical awaits-voters s3: lost-log-end (d); it waits for s1",
+            t -> t.sick("lost-log-end", "s1")),
+        new Case("critical files-damaged s3", t -> t.sick("damaged-files")),
+        new Case("critical disk-hung s3", t -> t.sick("hung-disk")),
+        new Case("critical disk-slow s3", t -> t.sick("slow-disk")),
+        new Case("critical disk-full s3", t -> t.sick("full-disk")),
+        new Case("critical disk-failing s3", t -> t.sick("disk-errors")),
+        new Case("critical memory-full s3", t -> t.sick("low-memory")),
+        new Case("critical apply-stuck s3", t -> t.sick("stuck-apply")),
+        new Case("critical data-differs s3", t -> t.sick("diverged-state")),
+        new Case("critical server-repairing s3", t -> t.sick("fetching-state")),
+        new Case(
+            "warning damage-repaired s1",
+            t -> t.server(0).object("Disk").put("RepairedMillis", NOW)),
+        new Case(
+            "critical disk-full c, /d: io error: No space left",
+            t -> t.own.object("Disk").put("Error", "java.io.IOException: No space left")),
+        new Case("critical network-lossy from c to s3: 2", t -> t.link().put("LostAttempts", 2)),
+        new Case("warning network-slow from c", t -> t.link().put("RoundTripMicros", 50_000)),
+        new Case(
+            "critical network-partitioned from c to s3",
+            t -> t.link().put("ServerError", "timeout").put("GossipError", "timeout")),
+        new Case("critical no-server-answers ", t -> t.refused.put("status/leader?stale=", 500)),
+        new Case(
+            "critical certificate-expires s3 at h:8300: its certificate has expired",
+            t -> {
+              t.link().put("ServerError", "TLS handshake failed: validity check failed");
+              t.peers.getLast().put("Healthy", false).put("SerfStatus", "failed");
             }),
         new Case("warning even-voters 4 voters", t -> t.addServer("s4")),
         new Case(
@@ -329,6 +377,32 @@ class DoctorTest {
   }
 
   @Test
+  void namesTheCauseBeforeTheMissingLeader() {
+    leader = "";
+    sick("hung-disk");
+
+    assertThat(run()).isEqualTo(2);
+    assertThat(out).containsSubsequence("[disk-hung]", "[no-leader]");
+  }
+
+  @Test
+  void asksForABetterTokenOnlyIfTheAgentCanCheckIt() {
+    leader = "";
+    refused.putAll(Map.of("agent/vitals", 403, "operator/vitals", 403));
+    members.clear();
+
+    assertThat(run()).isEqualTo(2);
+    assertThat(out)
+        .contains("[no-leader]")
+        .containsOnlyOnce("NOT EXAMINED")
+        .doesNotContain("token");
+
+    open.put("StoresTokens", true);
+    assertThat(run()).isEqualTo(2);
+    assertThat(out).contains("Pass a token");
+  }
+
+  @Test
   void noticesMembersThatTheTokenMayNotRead() {
     members.removeLast();
     assertThat(run()).isEqualTo(1);
@@ -380,6 +454,6 @@ class DoctorTest {
     backups(0, 0);
     assertThat(run("-ignore=no-recent-snapshot")).isZero();
     assertThat(run("-ignore=snapshots")).isEqualTo(1);
-    assertThat(out).contains("must be one of: no-servers, ");
+    assertThat(out).contains("must be one of: gossip-key, ");
   }
 }

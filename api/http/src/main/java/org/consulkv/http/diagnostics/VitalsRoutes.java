@@ -68,7 +68,10 @@ public record VitalsRoutes(Vitals vitals) {
           .field("ServerAddress")
           .field("ServerError")
           .field("GossipAddress")
-          .field("GossipError");
+          .field("GossipError")
+          .field("Attempts")
+          .field("LostAttempts")
+          .field("RoundTripMicros");
   private static final JsonMapping<Condition> CONDITION =
       JsonMapping.of(Condition.class).field("Node").field("Cause").field("Detail").field("Awaited");
 
@@ -110,7 +113,13 @@ public record VitalsRoutes(Vitals vitals) {
   }
 
   private void faults(ApiCall call) {
-    call.json(json -> TEXTS.write(json, vitals.faults()));
+    call.json(json -> {
+      json.writeStartObject();
+      json.writeBooleanField("StoresTokens", vitals.storesTokens());
+      json.writeFieldName("Faults");
+      TEXTS.write(json, vitals.faults());
+      json.writeEndObject();
+    });
   }
 
   private void agent(ApiCall call) {

@@ -1,0 +1,59 @@
+package org.consulkv.cli.doctor;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.consulkv.cli.json.JsonObject;
+
+/// Turns the faults that agents have recognized by themselves into findings.
+final class Sickness {
+  private Sickness() {}
+
+  /// Reports each sick server once, and returns their names. Every server knows the conditions of
+  /// the others, so the sick one need not answer.
+  static Set<String> ofServers(List<JsonObject> agents, Report report) {
+    Map<String, JsonObject> sick = new TreeMap<>();
+    for (JsonObject agent : agents) {
+      for (JsonObject condition : agent.objects("Conditions")) {
+        String node = condition.text("Node");
+        if (node.equals(agent.text("Node")) || !sick.containsKey(node)) {
+          sick.put(node, condition);
+        }
+      }
+    }
+    sick.forEach((node, condition) -> {
+      String cause = condition.text("Cause");
+      String detail = condition.text("Detail");
+      String evidence = node + ": " + cause + (detail.isEmpty() ? "" : " (" + detail + ")");
+      List<String> awaited = condition.list("Awaited").stream().map(JsonObject::textOf).toList();
+      if (awaited.isEmpty()) {
+        report.cause(problem(cause), evidence);
+      } else {
+        report.cause(
+            Problem.AWAITS_VOTERS, evidence + "; it waits for " + String.join(", ", awaited));
+      }
+    });
+    return sick.keySet();
+  }
+
+  /// @param fault the cause of a server's condition, or a word of `/v1/internal/faults`
+  static Problem problem(String fault) {
+    return switch (fault) {
+      case "gossip-key" -> Problem.GOSSIP_KEY;
+      case "no-servers" -> Problem.NO_SERVERS;
+      case "certificate-expired" -> Problem.CERTIFICATE_EXPIRES;
+      case "awaits-voters" -> Problem.AWAITS_VOTERS;
+      case "slow-disk" -> Problem.DISK_SLOW;
+      case "hung-disk" -> Problem.DISK_HUNG;
+      case "disk-errors" -> Problem.DISK_FAILING;
+      case "full-disk" -> Problem.DISK_FULL;
+      case "low-memory" -> Problem.MEMORY_FULL;
+      case "stuck-apply" -> Problem.APPLY_STUCK;
+      case "damaged-files" -> Problem.FILES_DAMAGED;
+      case "diverged-state" -> Problem.DATA_DIFFERS;
+      case "fetching-state", "lost-log-end", "rewriting-files" -> Problem.SERVER_REPAIRING;
+      default -> Problem.SERVER_UNHEALTHY;
+    };
+  }
+}
