@@ -52,6 +52,7 @@ nav:
       - Operations: guides/operations.md
       - Monitoring: guides/monitoring.md
       - Finding problems: guides/doctor.md
+      - Sick servers: guides/sick-servers.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md

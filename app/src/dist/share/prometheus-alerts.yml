@@ -42,6 +42,30 @@ groups:
           summary: A server has failed, or does not keep up with the leader.
           guide: docs/guides/monitoring.md#consulserverunhealthy
 
+      - alert: ConsulServerSick
+        expr: max by (job, cause) (consul_raft_sick_servers{cause!~"damaged-files|diverged-state"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: A server runs, but does not make progress.
+          guide: docs/guides/monitoring.md#consulserversick
+
+      - alert: ConsulServerDamaged
+        expr: max by (job, cause) (consul_raft_sick_servers{cause=~"damaged-files|diverged-state"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: A server has damaged data, and cannot repair itself.
+          guide: docs/guides/monitoring.md#consulserverdamaged
+
+      - alert: ConsulWaitsForServer
+        expr: max by (job) (consul_raft_awaited_voters) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: An absent server may have the only intact copy of acknowledged writes.
+          guide: docs/guides/monitoring.md#consulwaitsforserver
+
       - alert: ConsulScrapeFailing
         expr: up{job=~"consul-kv.*"} == 0
         for: 15m

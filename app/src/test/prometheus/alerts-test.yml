@@ -292,3 +292,45 @@ tests:
             exp_annotations:
               summary: The certificate that signs for services expires within 30 days.
               guide: docs/guides/monitoring.md#consulserviceauthorityexpiring
+
+  - name: hung-disk for a moment, and then lastingly
+    interval: 1m
+    input_series:
+      - { series: 'consul_raft_sick_servers{job="consul-kv",instance="a",cause="hung-disk"}', values: 0 1 0x2 1x5 }
+    alert_rule_test:
+      - { alertname: ConsulServerSick, eval_time: 1m, exp_alerts: [] }
+      - alertname: ConsulServerSick
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, cause: hung-disk }
+            exp_annotations:
+              summary: A server runs, but does not make progress.
+              guide: docs/guides/monitoring.md#consulserversick
+
+  - name: damaged-files for a moment, and then lastingly
+    interval: 1m
+    input_series:
+      - { series: 'consul_raft_sick_servers{job="consul-kv",instance="a",cause="damaged-files"}', values: 0 1 0x2 1x5 }
+    alert_rule_test:
+      - { alertname: ConsulServerDamaged, eval_time: 1m, exp_alerts: [] }
+      - alertname: ConsulServerDamaged
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv, cause: damaged-files }
+            exp_annotations:
+              summary: A server has damaged data, and cannot repair itself.
+              guide: docs/guides/monitoring.md#consulserverdamaged
+
+  - name: an awaited voter for a moment, and then lastingly
+    interval: 1m
+    input_series:
+      - { series: 'consul_raft_awaited_voters{job="consul-kv",instance="a"}', values: 0 1 0x2 1x5 }
+    alert_rule_test:
+      - { alertname: ConsulWaitsForServer, eval_time: 1m, exp_alerts: [] }
+      - alertname: ConsulWaitsForServer
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv }
+            exp_annotations:
+              summary: An absent server may have the only intact copy of acknowledged writes.
+              guide: docs/guides/monitoring.md#consulwaitsforserver

@@ -24,6 +24,16 @@ export function operatorTests() {
     assert.deepEqual(await (await fetch(`${agent.url}/v1/internal/ui/agents`)).json(), []);
   });
 
+  browserTest("names the cause of a sick server and the next step", async (page, test) => {
+    const state = await agent.json("operator/autopilot/state");
+    const Condition = { State: "stalled", Cause: "hung-disk", Detail: "for 3s", Advice: "check the volume" };
+    Object.assign(state.Servers[state.Leader], { Healthy: false, Condition });
+    await answer(page, test, "operator/autopilot/state", state);
+    await visit(page, "servers");
+    await see(page, "server-1 is sick: hung-disk (for 3s). Next step: check the volume.");
+    await see(row(page, "server-1"), "stalled");
+  });
+
   anonymousTest("shows scheduled snapshots with their last result, and removes a failed agent", async (page, test) => {
     const data = await mkdtemp(`${tmpdir()}/ui-operator-`);
     const [server, failing, client] = [new Agent(), new Agent(), new Agent()];

@@ -44,6 +44,7 @@ class DoctorOnAgentsTest {
 
       List<TestAgent> others =
           List.of(cluster.start("s2", TestCluster.SERVER), cluster.start("s3", TestCluster.SERVER));
+      Await.until(cluster::allRead);
       Await.until(() -> doctor(client).endsWith("\n3 problems found. Examined: c, s1, s2, s3.\n"));
       assertThat(doctor(client))
           .contains("[no-access-control]", "[no-encryption]", "[no-recent-snapshot]");
@@ -108,6 +109,16 @@ class DoctorOnAgentsTest {
             .containsPattern("- s2.* expired")
             .doesNotContain("[server-down]", "Exception");
       }
+
+      TestAgent client =
+          cluster.start(
+              "c",
+              TestCluster.CLIENT
+                  + tls
+                  + " acl { enabled = true } performance { rpc_hold_timeout = \"100ms\" }");
+      Await.until(() -> cluster.agents().get(1).get("/v1/agent/members").contains("\"c\""));
+      cluster.stop(cluster.agents().getFirst());
+      assertThat(awaitFirst(client, "[certificate-expires]")).doesNotContain("token");
     }
   }
 

@@ -213,8 +213,8 @@ final class FakeAgent implements Agent {
       }
 
       @Override
-      public List<String> faults() {
-        return List.of();
+      public CompletableFuture<List<String>> faults() {
+        return CompletableFuture.completedFuture(List.of());
       }
 
       @Override

@@ -91,6 +91,8 @@ final class DiskProbe {
         DurableFiles.sync(file);
         nanos[count] = clock.nanos() - start;
       }
+      byte[] _ = Files.readAllBytes(file); // reads can fail while writes work
+
     } finally {
       Files.deleteIfExists(file);
     }

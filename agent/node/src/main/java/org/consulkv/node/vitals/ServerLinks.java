@@ -58,6 +58,17 @@ public record ServerLinks(
     return all(others().stream().map(server -> examine(server, token, timeout)).toList());
   }
 
+  /// Whether TLS refuses a server for the dates of its certificate.
+  CompletableFuture<Boolean> anyCertificateExpired(Duration timeout) {
+    return all(others().stream().map(server -> callError(server, timeout)).toList())
+        .thenApply(errors -> errors.stream().anyMatch(it -> it.contains("validity check failed")));
+  }
+
+  private CompletableFuture<String> callError(Member server, Duration timeout) {
+    return rpc.call(address(server, serverPort(server)), DESCRIBE.name(), Bytes.EMPTY, timeout)
+        .handle((_, failure) -> failure == null ? "" : reason(failure));
+  }
+
   private List<Member> others() {
     String self = cluster.self().name();
     return cluster.members(false).stream()
@@ -70,9 +81,7 @@ public record ServerLinks(
   }
 
   private CompletableFuture<Link> probe(Member server, Duration timeout) {
-    CompletableFuture<String> call =
-        rpc.call(address(server, serverPort(server)), DESCRIBE.name(), Bytes.EMPTY, timeout)
-            .handle((_, failure) -> failure == null ? "" : reason(failure));
+    CompletableFuture<String> call = callError(server, timeout);
     CompletableFuture<Connections> gossip =
         CompletableFuture.supplyAsync(
             () -> measure(address(server, server.port()), timeout), Thread::startVirtualThread);
@@ -95,29 +104,21 @@ public record ServerLinks(
   private Connections measure(InetSocketAddress address, Duration timeout) {
     long lastStart = clock.nanos() + timeout.minus(ATTEMPT_TIMEOUT).toNanos();
     var nanos = new LongSummaryStatistics();
-    int attempts = 0;
     int lost = 0;
-    try {
-      connect(address, timeout);
-      for (; attempts < ATTEMPTS && clock.nanos() - lastStart < 0; attempts++) {
-        long start = clock.nanos();
-        try {
-          connect(address, ATTEMPT_TIMEOUT);
-          nanos.accept(clock.nanos() - start);
-        } catch (SocketTimeoutException _) {
-          lost++;
-        }
+    do {
+      long start = clock.nanos();
+      try (var socket = new Socket(Proxy.NO_PROXY)) {
+        socket.connect(address, (int) ATTEMPT_TIMEOUT.toMillis());
+        nanos.accept(clock.nanos() - start);
+      } catch (SocketTimeoutException _) {
+        lost++;
+      } catch (IOException e) {
+        return new Connections(reason(e), 0, 0, 0);
       }
-    } catch (IOException e) {
-      return new Connections(reason(e), 0, 0, 0);
-    }
-    return new Connections("", attempts, lost, nanos.getCount() == 0 ? 0 : nanos.getMin() / 1000);
-  }
-
-  private static void connect(InetSocketAddress address, Duration timeout) throws IOException {
-    try (var socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(address, (int) timeout.toMillis());
-    }
+    } while (nanos.getCount() + lost < ATTEMPTS && clock.nanos() - lastStart < 0);
+    return nanos.getCount() == 0
+        ? new Connections("connect timed out", 0, 0, 0)
+        : new Connections("", (int) nanos.getCount() + lost, lost, nanos.getMin() / 1000);
   }
 
   private CompletableFuture<ServerVitals> examine(Member server, String token, Duration timeout) {

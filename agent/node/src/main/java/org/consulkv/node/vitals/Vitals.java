@@ -13,9 +13,9 @@ public interface Vitals {
   CompletableFuture<AgentVitals> ofAgent();
 
   /// Names the faults that can keep this agent from checking tokens: `gossip-key`, `no-servers`,
-  /// `certificate-expired`, `awaits-voters`, or the cause of a server's condition. Everybody may
-  /// read them, so they are fixed words. Does not block.
-  List<String> faults();
+  /// `certificate-expired`, `server-certificate-expired`, `awaits-voters`, or the cause of a
+  /// server's condition. Everybody may read them, so they are fixed words.
+  CompletableFuture<List<String>> faults();
 
   /// Whether this agent can check tokens without a leader.
   boolean storesTokens();

@@ -47,8 +47,7 @@ public final class VitalsCollector implements Vitals {
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
 
   /// The gossip protocol reports errors only as text.
-  private static final Pattern OTHER_GOSSIP_KEY =
-      Pattern.compile("could decrypt|state is (not )?encrypted");
+  private static final Pattern OTHER_GOSSIP_KEY = Pattern.compile("could decrypt|gossip key");
 
   private final Supplier<AgentConfig> config;
   private final Optional<Server> server;
@@ -65,6 +64,8 @@ public final class VitalsCollector implements Vitals {
   private final Clock clock;
   private final long startedNanos;
   private @Nullable CompletableFuture<AgentVitals> latest;
+  private @Nullable CompletableFuture<Boolean> expiredServer;
+  private long expiredServerNanos;
 
   /// @param server empty for a client agent
   /// @param conflicts the servers of Consul that run although this one has replaced them
@@ -128,7 +129,22 @@ public final class VitalsCollector implements Vitals {
   }
 
   @Override
-  public List<String> faults() {
+  public synchronized CompletableFuture<List<String>> faults() {
+    // Anybody can ask, so the calls to the servers are shared and limited.
+    if (expiredServer == null || clock.nanos() - expiredServerNanos > PROBE_TIMEOUT.toNanos()) {
+      expiredServerNanos = clock.nanos();
+      expiredServer = links.anyCertificateExpired(PROBE_TIMEOUT);
+    }
+    return expiredServer.thenApply(expired -> {
+      List<String> faults = new ArrayList<>(ownFaults());
+      if (expired) {
+        faults.add("server-certificate-expired");
+      }
+      return faults;
+    });
+  }
+
+  private List<String> ownFaults() {
     List<String> faults = new ArrayList<>();
     if (OTHER_GOSSIP_KEY.matcher(links.cluster().joinError()).find()) {
       faults.add("gossip-key");
@@ -189,7 +205,7 @@ public final class VitalsCollector implements Vitals {
         dnsToken.join(),
         server.map(VitalsCollector::conditions).orElse(List.of()),
         links.cluster().joinError(),
-        faults());
+        ownFaults());
   }
 
   /// Starts no second read while one hangs.

@@ -64,7 +64,7 @@ final class Diagnosis {
     facts.agent().ifPresent(own -> byNode.put(own.text("Node"), own));
     for (JsonObject server : facts.servers()) {
       if (server.get("Vitals") instanceof JsonObject vitals) {
-        byNode.put(vitals.text("Node"), vitals);
+        byNode.putIfAbsent(vitals.text("Node"), vitals);
       }
     }
     agents = List.copyOf(byNode.values());
@@ -132,11 +132,7 @@ final class Diagnosis {
   }
 
   private void unanswered() {
-    if (Reachability.isExpiry(facts.leaderError())) {
-      report.cause(
-          Problem.CERTIFICATE_EXPIRES,
-          "the certificate of a server has expired, or is not valid yet");
-    } else if (!facts.leaderError().isEmpty()) {
+    if (!facts.leaderError().isEmpty()) {
       report.add(CRITICAL, Problem.NO_SERVER_ANSWERS, facts.leaderError());
     }
   }

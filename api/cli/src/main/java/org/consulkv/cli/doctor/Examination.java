@@ -99,7 +99,8 @@ final class Examination {
   private Response askForLeader() {
     Response response = client.get("/v1/status/leader").param("stale", "").send();
     if (response.status() >= 500) {
-      leaderError = response.unexpected().text();
+      leaderError = "asking a server for the leader fails with status " + response.status();
+      throw new ClientError(leaderError);
     }
     return response;
   }

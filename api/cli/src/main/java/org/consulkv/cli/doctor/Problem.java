@@ -6,7 +6,7 @@ import java.util.Locale;
 /// for each.
 enum Problem {
   GOSSIP_KEY(
-      "The gossip key of the agent is not that of the cluster",
+      "The gossip key of the agent seems to differ from that of the cluster",
       """
       Set encrypt to a key that "consul keyring -list" shows on a server. Stop the agent, delete \
       serf/*.keyring in its data directory, which takes precedence, and start it.\

@@ -42,7 +42,7 @@ final class Sickness {
     return switch (fault) {
       case "gossip-key" -> Problem.GOSSIP_KEY;
       case "no-servers" -> Problem.NO_SERVERS;
-      case "certificate-expired" -> Problem.CERTIFICATE_EXPIRES;
+      case "certificate-expired", "server-certificate-expired" -> Problem.CERTIFICATE_EXPIRES;
       case "awaits-voters" -> Problem.AWAITS_VOTERS;
       case "slow-disk" -> Problem.DISK_SLOW;
       case "hung-disk" -> Problem.DISK_HUNG;

@@ -2,6 +2,7 @@ package org.consulkv.http.diagnostics;
 
 import static org.consulkv.server.json.JsonTypes.TEXTS;
 
+import java.util.List;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
 import org.consulkv.http.call.Route;
@@ -113,11 +114,15 @@ public record VitalsRoutes(Vitals vitals) {
   }
 
   private void faults(ApiCall call) {
+    call.follow(vitals.faults(), faults -> respond(call, faults));
+  }
+
+  private void respond(ApiCall call, List<String> faults) {
     call.json(json -> {
       json.writeStartObject();
       json.writeBooleanField("StoresTokens", vitals.storesTokens());
       json.writeFieldName("Faults");
-      TEXTS.write(json, vitals.faults());
+      TEXTS.write(json, faults);
       json.writeEndObject();
     });
   }

@@ -8,6 +8,8 @@ import { AGENTS, ALIVE, LEFT, release, releaseText } from "./agents.js";
 
 /** @import { Agent } from "./agents.js" */
 
+/** @typedef {{ State: string, Cause: string, Detail: string, Advice: string }} Condition */
+
 /**
  * @typedef {object} Server
  * @property {string} ID
@@ -18,6 +20,7 @@ import { AGENTS, ALIVE, LEFT, release, releaseText } from "./agents.js";
  * @property {number} LastIndex
  * @property {string} LastContact
  * @property {string} StableSince
+ * @property {Condition} [Condition] only of a sick server
  */
 
 const OPERATOR_QUERY = { needs: 'operator = "read"', pollMillis: 2000 };
@@ -67,7 +70,7 @@ export default class ServersPage extends View {
 
   /** Without a leader, any server can still name the members. */
   #lastKnownMembers() {
-    /** @type {{ ID: string, Node: string, Address: string, Voter: boolean }[] | undefined} */
+    /** @type {{ ID: string, Node: string, Address: string, Voter: boolean, Condition?: Condition }[] | undefined} */
     const members = this.watch({ path: "operator/raft/configuration", params: { stale: "" }, ...OPERATOR_QUERY }).data
       ?.Servers;
     if (!members) return nothing;
@@ -77,10 +80,19 @@ export default class ServersPage extends View {
       { title: "Role", cell: (row) => (row.Voter ? "voter" : "non-voter") },
     ]);
     return html`<h2>Last known members</h2>
-      ${list}`;
+      ${members.map((row) => sickness(row.Node, row.Condition))} ${list}`;
   }
 }
 customElements.define("servers-page", ServersPage);
+
+/**
+ * @param {string} name
+ * @param {Condition} [condition]
+ */
+function sickness(name, condition) {
+  if (!condition) return nothing;
+  return problem(`${name} is sick: ${condition.Cause} (${condition.Detail}). Next step: ${condition.Advice}.`);
+}
 
 /** @param {{ alive: number, total: number }} datacenter */
 function reachability({ alive, total }) {
@@ -105,6 +117,7 @@ function servers({ Servers, Leader, FailureTolerance }, agents) {
   const healthy = `${rows.filter((row) => row.Healthy).length} of ${rows.length}`;
   const tolerance = FailureTolerance > 0 ? "can fail without an outage" : badge("warning", "No redundancy");
   return html`
+    ${rows.map((row) => sickness(row.Name, row.Condition))}
     <div class="grid">
       ${figure("Leader", leader?.Name ?? "None", leader && `at log index ${number(leader.LastIndex)}`)}
       ${figure("Healthy servers", healthy, releases)}
@@ -124,7 +137,7 @@ function columns(leaderIndex, agentOf) {
     {
       title: "Status",
       style: "narrow",
-      cell: (row) => (row.Healthy ? badge("passing", "healthy") : badge("critical", "unhealthy")),
+      cell: (row) => (row.Healthy ? badge("passing", "healthy") : badge("critical", row.Condition?.State ?? "unhealthy")),
     },
     { title: "Server", cell: (row) => html`<a href=${link("nodes", row.Name)}>${row.Name}</a> ${tags([row.Status])}` },
     { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },
