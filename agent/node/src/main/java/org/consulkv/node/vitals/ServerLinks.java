@@ -61,7 +61,8 @@ public record ServerLinks(
   /// Whether TLS refuses a server for the dates of its certificate.
   CompletableFuture<Boolean> anyCertificateExpired(Duration timeout) {
     return all(others().stream().map(server -> callError(server, timeout)).toList())
-        .thenApply(errors -> errors.stream().anyMatch(it -> it.contains("validity check failed")));
+        .thenApply(
+            errors -> errors.stream().anyMatch(it -> it.contains("certificate has expired")));
   }
 
   private CompletableFuture<String> callError(Member server, Duration timeout) {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.consulkv.cli.json.JsonObject;
 
 /// Compares what the examined agents see of each server, to tell a failed server from a fault of
@@ -17,8 +16,7 @@ import org.consulkv.cli.json.JsonObject;
 ///
 /// Threading: confined to one thread.
 final class Reachability {
-  private static final Pattern EXPIRED =
-      Pattern.compile("validity check failed|NotAfter|certificate has expired");
+
   private static final int SLOW_MILLIS = 50;
 
   /// A pause of the measuring process can explain one.
@@ -70,7 +68,7 @@ final class Reachability {
 
   /// Whether an error of TLS says that the dates of the peer's certificate were refused.
   static boolean isExpiry(String error) {
-    return EXPIRED.matcher(error).find();
+    return error.contains("certificate has expired");
   }
 
   /// Returns the names and the addresses of the servers whose failure is explained.

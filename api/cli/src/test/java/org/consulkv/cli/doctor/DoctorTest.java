@@ -224,7 +224,7 @@ class DoctorTest {
         new Case(
             "critical certificate-expires s3 at h:8300: its certificate has expired",
             t -> {
-              t.link().put("ServerError", "TLS handshake failed: validity check failed");
+              t.link().put("ServerError", "TLS handshake failed: x509: certificate has expired");
               t.peers.getLast().put("Healthy", false).put("SerfStatus", "failed");
             }),
         new Case("warning even-voters 4 voters", t -> t.addServer("s4")),
