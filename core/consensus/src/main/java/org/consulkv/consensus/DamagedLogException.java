@@ -32,6 +32,11 @@ public final class DamagedLogException extends IOException {
     return new ServerCondition(kind, Ascii.lower(damage.substring(0, 1)) + damage.substring(1));
   }
 
+  /// The files need a correction that the disk does not accept.
+  static DamagedLogException unloaded(String error) {
+    return new DamagedLogException("The log cannot be opened: " + error);
+  }
+
   static DamagedLogException diverged(String detail) {
     return new DamagedLogException(ServerCondition.Cause.DIVERGED_STATE, detail);
   }

@@ -91,6 +91,11 @@ final class Elections {
     return rpc.eligibility().assurance(reply.getLastEntry().getTerm()).addTo(reply);
   }
 
+  /// Saves the term that Ratis has just taken from a leader, before this server replies.
+  void saveTerm() throws IOException {
+    votes.saveTerm(server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm());
+  }
+
   /// Stands at the leader's request, on the thread of the receiver.
   StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {
     requireCandidacy();

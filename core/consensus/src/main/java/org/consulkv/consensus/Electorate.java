@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.consulkv.ports.ServerCondition;
 
 /// The voters as one server sees them at one moment.
 ///
@@ -33,7 +34,9 @@ record Electorate(List<String> voters, Map<String, HealthReport> reports) {
         .toList();
   }
 
-  static boolean isHealthy(HealthReport report) {
-    return report.condition().isHealthy();
+  /// Whether a server could lead. One that rewrites its files works as usual meanwhile.
+  static boolean isFit(HealthReport report) {
+    return report.condition().isHealthy()
+        || report.condition().cause() == ServerCondition.Cause.REWRITING_FILES;
   }
 }

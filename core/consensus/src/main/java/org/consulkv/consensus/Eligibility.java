@@ -36,7 +36,9 @@ final class Eligibility {
   ///
   /// @param lastTerm of the last entry
   Assurance assurance(long lastTerm) {
-    return new Assurance(doubtTerm, Math.max(lastTerm - 1, ledTerm > doubtTerm ? ledTerm : 0));
+    return new Assurance(
+        followsOldRelease ? 0 : doubtTerm,
+        Math.max(lastTerm - 1, ledTerm > doubtTerm ? ledTerm : 0));
   }
 
   /// Returns the term after which this server needs a new one to end its doubt; 0 if it has none.

@@ -182,7 +182,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
                 Math.max(supervisor.repair().staleTerm(), supervisor.scrubber().staleTerm())),
             supervisor.repair().ticketHash()));
 
-    replaceable = electorate.hasMajority(Electorate::isHealthy);
+    replaceable = electorate.hasMajority(Electorate::isFit);
     boolean lastResort =
         sickness.state() == ServerCondition.State.SLOW && leaderlessMillis >= LAST_RESORT_MILLIS;
     eligibility.abstain(!sickness.isHealthy() && replaceable && !lastResort);

@@ -43,8 +43,9 @@ final class LogDirectory {
 
   /// The result of a check.
   ///
+  /// @param last the last entry in the log or a snapshot
   /// @param doubtTerm see [Assurance#doubtTerm]
-  record Checked(LogFiles.Range log, long doubtTerm, LogProgress progress) {}
+  record Checked(LogFiles.Range log, long last, long doubtTerm, LogProgress progress) {}
 
   LogDirectory(RatisLogConfig config) {
     this.config = config;
@@ -86,7 +87,10 @@ final class LogDirectory {
     new SnapshotReceiver(snapshots).discardUnfinished(onDisk.isEmpty() && segments.isEmpty());
     TermIndex newest = onDisk.isEmpty() ? NONE : onDisk.getFirst().at();
     boolean shared = hasOtherVoters();
-    LogProgress progress = LogProgress.read(group);
+    if (shared) {
+      metadata.requireIntactCopies();
+    }
+    LogProgress progress = progress();
     // Without a record of its progress, every entry may have been synced.
     LogFiles.Range log =
         segments.check(
@@ -103,7 +107,10 @@ final class LogDirectory {
       LogFiles.cut(log.torn().get());
     }
     return new Checked(
-        log, doubtTerm, new LogProgress(Math.min(last, progress.committed()), progress.ledTerm()));
+        log,
+        last,
+        doubtTerm,
+        new LogProgress(Math.min(last, progress.committed()), progress.ledTerm()));
   }
 
   /// Returns the term of the doubt, and raises it if entries after `last` or its own record are
@@ -134,6 +141,14 @@ final class LogDirectory {
     divergence = detail;
   }
 
+  boolean isDiverged() {
+    return divergence != null;
+  }
+
+  LogProgress progress() {
+    return LogProgress.read(group);
+  }
+
   private void requireNotDiverged() throws IOException {
     Path file = group.resolve(DIVERGED_FILE);
     String detail = divergence;
@@ -159,9 +174,10 @@ final class LogDirectory {
     return logDirectory.resolve("replacement");
   }
 
-  /// Returns [#replacement], without the remains of an earlier attempt.
+  /// Returns [#replacement], without the remains of an earlier attempt or repair.
   Path newReplacement() throws IOException {
     completeReplacement();
+    quarantine.empty();
     DurableFiles.createDirectories(group);
     return replacement(config.directory());
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
@@ -51,6 +52,11 @@ record LogProgress(long committed, long ledTerm) {
         file.write(bytes);
       }
       file.force(false);
+    } catch (NoSuchFileException noDirectory) {
+      throw noDirectory;
+    } catch (IOException e) {
+      // Only this file may be bad. Otherwise a new one fails in the same way.
+      DurableFiles.write(group.resolve(FILE), text);
     }
   }
 }

@@ -5,8 +5,9 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.consulkv.base.file.DirectInput;
 
 /// A file of the Ratis log: a header, then entries, each encoded as its length (a varint), a
 /// `LogEntryProto` and their CRC-32C; zeros fill the preallocated rest.
@@ -62,8 +64,8 @@ record LogSegment(Path file, long start, long end) {
   Scan scan(long through) throws IOException {
     try {
       return scan(through, Files::newInputStream);
-    } catch (FileSystemException notOpened) {
-      throw notOpened;
+    } catch (AccessDeniedException | NoSuchFileException notDamage) {
+      throw notDamage;
     } catch (IOException e) {
       throw DamagedLogException.damaged(file, String.valueOf(e.getMessage()), start);
     }

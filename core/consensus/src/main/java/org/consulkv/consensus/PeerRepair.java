@@ -53,7 +53,7 @@ final class PeerRepair {
   private String ticket = "";
   private OptionalLong ownTerm = OptionalLong.empty();
   private long checkedNanos;
-  private int failures;
+  private int fetches;
 
   /// Starts Ratis again.
   interface Reopener {
@@ -110,7 +110,7 @@ final class PeerRepair {
     ticket = new SystemRandomSource().uuid().toString();
     ticketHash = StateTransfer.hash(ticket);
     checkedNanos = System.nanoTime();
-    failures = 0;
+    fetches = 0;
     task.startAfter(POLL);
   }
 
@@ -125,6 +125,7 @@ final class PeerRepair {
       if (recheck && reopensAsItIs()) {
         finish();
       } else if (source.isPresent()) {
+        fetches++;
         replaceFiles(source.get());
         log.reopen(true);
         finish();
@@ -132,7 +133,7 @@ final class PeerRepair {
       return POLL;
     } catch (IOException | RpcException | LogException e) {
       waitBecause("the repair failed: " + e.getMessage(), List.of());
-      return BACKOFF.pause(++failures);
+      return BACKOFF.pause(fetches + 1);
     }
   }
 
@@ -145,7 +146,9 @@ final class PeerRepair {
     staleTerm = ownTerm.orElse(0);
     Map.Entry<String, HealthReport> leader = rpc.reports().leader().orElse(null);
     if (leader == null) {
-      return waitBecause("the repair needs a leader of release 1.1 or later", List.of());
+      return waitBecause(
+          "the repair needs a leader, elected by the other servers, of release 1.1 or later",
+          List.of());
     }
     if (ownTerm.isEmpty()) {
       // Every candidate for which this server voted has stored that term or a later one.

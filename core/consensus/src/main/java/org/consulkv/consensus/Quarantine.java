@@ -42,8 +42,8 @@ final class Quarantine {
                 + " to allow another repair");
   }
 
-  /// Deletes the files of earlier repairs, and returns a new, empty folder.
-  Path newFolder() throws IOException {
+  /// Deletes the files of earlier repairs.
+  void empty() throws IOException {
     for (Path folder : folders()) {
       if (isRecent(folder)) {
         try (Stream<Path> files = Files.list(folder)) {
@@ -55,6 +55,11 @@ final class Quarantine {
         LogDirectory.deleteTree(folder);
       }
     }
+  }
+
+  /// Returns a new folder, and empties the others.
+  Path newFolder() throws IOException {
+    empty();
     Path folder = directory.resolve(Long.toString(clock.now().toEpochMilli()));
     DurableFiles.createDirectories(folder);
     return folder;

@@ -44,6 +44,7 @@ final class RaftMetadataBackup {
   private final Path members;
   private final Path savedVote;
   private final Path savedMembers;
+  private long savedTerm;
 
   /// @param current Ratis' `current` folder; the copies are beside it
   RaftMetadataBackup(Path current) {
@@ -71,6 +72,32 @@ final class RaftMetadataBackup {
     write(savedVote, given);
   }
 
+  /// Saves a term before this server acknowledges anything in it.
+  synchronized void saveTerm(long term) throws IOException {
+    if (term > savedTerm) {
+      if (readVote(savedVote).filter(last -> last.getTerm() >= term).isEmpty()) {
+        write(savedVote, RaftStorageMetadata.valueOf(term, NOBODY));
+      }
+      savedTerm = term;
+    }
+  }
+
+  /// Without its copy, nothing shows whether a file of Ratis is intact.
+  ///
+  /// @throws DamagedLogException if a copy exists and is damaged
+  synchronized void requireIntactCopies() throws DamagedLogException {
+    if (isSavedVoteDamaged()) {
+      throw DamagedLogException.vote(savedVote);
+    }
+    if (Files.exists(savedMembers) && readMembers(savedMembers).isEmpty()) {
+      throw DamagedLogException.members(savedMembers);
+    }
+  }
+
+  private boolean isSavedVoteDamaged() {
+    return Files.exists(savedVote) && readVote(savedVote).isEmpty();
+  }
+
   /// Saves the members as of an entry that is committed.
   synchronized void saveMembers(LogEntryProto entry) throws IOException {
     if (readMembers(savedMembers).filter(last -> last.getIndex() >= entry.getIndex()).isEmpty()) {
@@ -86,11 +113,14 @@ final class RaftMetadataBackup {
     DurableFiles.write(members, entry::writeTo);
   }
 
-  /// The latest term of a stopped server; empty if it is lost. The copy alone is not enough,
-  /// because it lacks terms without a vote.
+  /// The latest term of a stopped server; empty if it is lost.
   synchronized OptionalLong term() {
-    long saved = readVote(savedVote).map(RaftStorageMetadata::getTerm).orElse(0L);
-    return readVote(vote).stream().mapToLong(found -> Math.max(found.getTerm(), saved)).findAny();
+    return isSavedVoteDamaged()
+        ? OptionalLong.empty()
+        : Stream.of(readVote(savedVote), readVote(vote))
+            .flatMap(Optional::stream)
+            .mapToLong(RaftStorageMetadata::getTerm)
+            .max();
   }
 
   /// The most reliable stored members. A copy with a checksum wins, since the log has all later
@@ -204,11 +234,15 @@ final class RaftMetadataBackup {
   private static Optional<RaftStorageMetadata> readVote(Path file) {
     Map<String, String> values = CheckedProperties.readLeniently(file).orElse(Map.of());
     String candidate = values.get(VOTED_FOR);
-    String term = values.getOrDefault(TERM, "");
-    return candidate == null || !term.matches("\\d{1,18}")
-        ? Optional.empty()
-        : Optional.of(
-            RaftStorageMetadata.valueOf(Long.parseLong(term), RaftPeerId.valueOf(candidate)));
+    try {
+      return candidate == null
+          ? Optional.empty()
+          : Optional.of(
+              RaftStorageMetadata.valueOf(
+                  Long.parseLong(values.getOrDefault(TERM, "")), RaftPeerId.valueOf(candidate)));
+    } catch (IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
   }
 
   private static void write(Path file, RaftStorageMetadata metadata) throws IOException {

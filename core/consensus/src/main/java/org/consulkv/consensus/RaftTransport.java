@@ -195,7 +195,9 @@ final class RaftTransport implements RaftServerRpc {
       AppendEntriesRequestProto request) throws IOException {
     requireAcceptedLeader(request, request.getLeaderTerm());
     if (request.getEntriesCount() > 0) {
-      return receiver.append(request).thenApply(this::recordContact);
+      CompletableFuture<AppendEntriesReplyProto> written = receiver.append(request);
+      elections.saveTerm();
+      return written.thenApply(this::recordContact);
     }
     long startNanos = System.nanoTime();
     return receiver

@@ -10,9 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
@@ -43,6 +43,7 @@ final class RatisSupervisor<R> {
   private final DiskSpaceGuard disk;
   private final RaftRpc rpc;
   private final SyncProbe probe;
+  private final LogLoader loader;
   private final PeerRepair repair;
   private final Scrubber scrubber;
   private final SnapshotScheduler<R> snapshots;
@@ -59,14 +60,6 @@ final class RatisSupervisor<R> {
 
   /// Why the log is closed, if its disk is the reason.
   private volatile ServerCondition failure = ServerCondition.HEALTHY;
-
-  /// The last entry to keep before the next start; empty for all.
-  private volatile OptionalLong keep = OptionalLong.empty();
-
-  /// Whether the state in memory was loaded from the present files.
-  private volatile boolean loaded;
-
-  private final AtomicLong committed = new AtomicLong(-1);
 
   /// A failed server that was not closed yet.
   private volatile @Nullable RatisNode<R> retired;
@@ -106,6 +99,7 @@ final class RatisSupervisor<R> {
             config.snapshots(),
             this::purge,
             config.observer());
+    loader = new LogLoader(directory, snapshots, replica, rpc.eligibility());
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
   }
@@ -114,7 +108,7 @@ final class RatisSupervisor<R> {
   /// cluster whose files are damaged or whose disk fails joins later.
   void start() throws IOException {
     try {
-      load();
+      loader.load();
       disk.require(0); // a server cannot store its vote on a full disk
       var events = new ServerEvents();
       node = launcher.start(events, events.ready);
@@ -130,7 +124,10 @@ final class RatisSupervisor<R> {
               RatisPeers.stopped(config.id(), peers, directory.metadata().term().orElse(0)),
               false,
               notStarted());
-      notReopened(e);
+      notReopened(
+          loader.isLoaded() || e instanceof DamagedLogException
+              ? e
+              : DamagedLogException.unloaded(SyncProbe.describe(config.directory(), e).detail()));
     }
     snapshots.takeWhenDue(thread);
     scrubber.start();
@@ -140,19 +137,9 @@ final class RatisSupervisor<R> {
   private boolean canRecoverFrom(Exception e) {
     return directory.hasOtherVoters()
         && (e instanceof DamagedLogException
-            || (loaded && !directory.peers().isEmpty() && !probe.run(progress()).isHealthy()));
-  }
-
-  private void load() throws IOException {
-    LogDirectory.Checked files = directory.check();
-    if (loaded) {
-      snapshots.restoreReceived();
-    } else {
-      snapshots.restore(files.log().first());
-      loaded = true;
-    }
-    committed.set(files.progress().committed());
-    rpc.eligibility().restore(files.doubtTerm(), files.progress().ledTerm());
+            || (!(e instanceof LaterVersionException)
+                && !directory.peers().isEmpty()
+                && !probe.run(directory.progress()).isHealthy()));
   }
 
   SyncProbe probe() {
@@ -172,19 +159,16 @@ final class RatisSupervisor<R> {
     return failure;
   }
 
-  /// Ratis forgets the commit index in a restart, so the stored one counts too.
   LogProgress progress() {
     RatisNode<R> current = node;
-    return new LogProgress(
-        committed.accumulateAndGet(current == null ? -1 : current.commitIndex(), Math::max),
-        rpc.eligibility().ledTerm());
+    return loader.progress(current == null ? -1 : current.commitIndex());
   }
 
   /// Stops Ratis, and replaces the state by that of the leader. Does not block.
   void diverged(String detail) {
     lock.lock();
     try {
-      if (node != null && repair.condition().isHealthy()) {
+      if (repair.condition().isHealthy()) {
         directory.diverged(detail);
         repair.announce(DamagedLogException.diverged(detail).condition());
         restartRatis();
@@ -367,7 +351,7 @@ final class RatisSupervisor<R> {
     // Outcomes of entries that are not applied here were not reported, and no other voter counted
     // entries that are not flushed here.
     long last = alone ? replica.applied().getIndex() : failed.flushIndex();
-    keep = OptionalLong.of(last);
+    loader.keepUpTo(last);
     // Truncated before that is reported: this process may end before it can start another server.
     failed.resolveOutcome(
         alone && launcher.truncateAfter(last)
@@ -411,18 +395,13 @@ final class RatisSupervisor<R> {
   /// See [PeerRepair.Reopener].
   private void reopen(boolean replaced) throws IOException {
     if (replaced) {
-      loaded = false;
-      keep = OptionalLong.empty();
+      loader.filesReplaced();
     }
     disk.require(0);
     if (probe.last().failure().cause() == ServerCondition.Cause.DISK_ERRORS) {
       throw new IOException(probe.last().failure().detail());
     }
-    if (keep.isPresent()) {
-      directory.segments().truncateAfter(keep.getAsLong());
-      keep = OptionalLong.empty();
-    }
-    load();
+    loader.load();
     var events = new ServerEvents();
     RatisNode<R> next = launcher.restart(events, events.ready);
     lock.lock();
@@ -431,6 +410,9 @@ final class RatisSupervisor<R> {
         failure = ServerCondition.HEALTHY;
         node = next;
         events.serverInUse(next);
+        if (directory.isDiverged()) { // reported while this server was starting
+          restartRatis();
+        }
         LOG.atInfo()
             .addKeyValue("directory", config.directory())
             .log("the log accepts writes again");

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.consulkv.base.file.DirectInput;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
@@ -34,8 +35,9 @@ final class Scrubber implements AutoCloseable {
   /// The average rate, which determines the pause after a round: an hour for each gigabyte.
   private static final long BYTES_PER_SECOND = 300_000;
 
-  private static final Backoff BACKOFF =
-      Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(10));
+  private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(1), MIN_PAUSE);
+
+  private static final int QUICK_ROUNDS = 5;
 
   private final LogDirectory directory;
   private final SnapshotScheduler<?> snapshots;
@@ -119,7 +121,10 @@ final class Scrubber implements AutoCloseable {
           .addKeyValue("error", AsyncErrors.cause(e).getMessage())
           .log("failed to verify or rewrite the files of the log, will retry");
     }
-    return BACKOFF.pause(++damagedRounds);
+    // Lasting damage must not keep the disk busy with snapshots.
+    return BACKOFF
+        .pause(++damagedRounds)
+        .plusSeconds(damagedRounds > QUICK_ROUNDS ? bytes / BYTES_PER_SECOND : 0);
   }
 
   /// Returns false if there were too many repairs.
@@ -134,12 +139,17 @@ final class Scrubber implements AutoCloseable {
         return false;
       }
       repairing = true;
-      Files.createLink(
-          directory.quarantine().newFolder().resolve(String.valueOf(found.file().getFileName())),
-          found.file());
+      Path aside = directory.quarantine().newFolder();
+      if (Files.isRegularFile(found.file())) {
+        Files.createLink(aside.resolve(String.valueOf(found.file().getFileName())), found.file());
+      }
     }
     if (!found.open()) {
       snapshots.rewrite().join();
+      if (staleTerm != 0) { // a further new term counts as a further repair
+        staleTerm = 0;
+        repairing = false;
+      }
     } else if (staleTerm == 0) {
       staleTerm = term;
     }
@@ -160,14 +170,25 @@ final class Scrubber implements AutoCloseable {
         }
       }
     }
+    long present = covered;
     for (LogSegment segment : directory.segments().segments()) {
+      if (segment.start() - 1 > present) {
+        return Optional.of(new Finding(segment.file(), "the entries before it are missing", false));
+      }
+      present = Math.max(present, segment.end());
       Optional<String> damage =
           segment.start() > committed ? Optional.empty() : damage(segment, committed, covered);
       if (damage.isPresent() && Files.exists(segment.file())) {
         return Optional.of(new Finding(segment.file(), damage.get(), segment.open()));
       }
     }
-    return Optional.empty();
+    return present < committed
+        ? Optional.of(
+            new Finding(
+                directory.snapshots().directory().resolveSibling("current"),
+                "its last entries are missing",
+                false))
+        : Optional.empty();
   }
 
   /// Reads only committed entries, because they are synced and never change.

@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.consulkv.base.file.DirectInput;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.ports.StateMachine.SnapshotImage;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,19 @@ final class SnapshotFiles {
     }
     newestFirst();
     return new Snapshot(finished, at);
+  }
+
+  /// Like [#write], but reads the file back from the disk before it counts.
+  Snapshot writeVerified(SnapshotImage image, TermIndex at) throws IOException {
+    Path unverified = directory.resolve("unverified" + DurableFiles.TEMPORARY_SUFFIX);
+    try {
+      DurableFiles.write(unverified, out -> write(image, out));
+      new Snapshot(unverified, at).verify(DirectInput::open);
+      add(unverified, at);
+    } finally {
+      Files.deleteIfExists(unverified);
+    }
+    return new Snapshot(directory.resolve(name(at)), at);
   }
 
   /// Adds a snapshot that was received from another server, durably.

@@ -253,10 +253,10 @@ final class SnapshotScheduler<R> {
       Replica.Captured state = replica.capture();
       if (state.at().getIndex() > newest.getIndex() || replacesAll) {
         disk.require(newestBytes); // the size of the last one is the best estimate
-        SnapshotFiles.Snapshot written = files.write(state.image(), state.at());
-        if (replacesAll) {
-          written.verify(DirectInput::open);
-        }
+        SnapshotFiles.Snapshot written =
+            replacesAll
+                ? files.writeVerified(state.image(), state.at())
+                : files.write(state.image(), state.at());
         newestBytes = Files.size(written.file());
         newest = state.at();
         commandsInNewest = state.commands();

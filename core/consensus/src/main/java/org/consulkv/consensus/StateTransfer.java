@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.consulkv.base.digest.Sha256;
+import org.consulkv.base.file.DirectInput;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;

@@ -43,7 +43,7 @@ final class Succession {
       slowHandovers = 0;
     }
     Predicate<HealthReport> better =
-        peer -> Electorate.isHealthy(peer) && peer.delays().isClearlyBelow(own.delays(), symptom);
+        peer -> Electorate.isFit(peer) && peer.delays().isClearlyBelow(own.delays(), symptom);
     boolean inferior = leads && symptom != Cause.NONE && electorate.hasMajority(better);
     inferiorMillis = inferior ? inferiorMillis + stepMillis : 0;
     if (!leads || sinceLastMillis < MIN_PAUSE_MILLIS) {
@@ -60,7 +60,7 @@ final class Succession {
         && Stream.concat(Stream.of(own), electorate.reports().values().stream())
             .anyMatch(server -> server.staleTerm() >= own.term())) {
       return handOver(
-          "a server needs a new term to repair its log", electorate.others(Electorate::isHealthy));
+          "a server needs a new term to repair its log", electorate.others(Electorate::isFit));
     }
     return Optional.empty();
   }

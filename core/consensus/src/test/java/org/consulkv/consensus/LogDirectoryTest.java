@@ -93,6 +93,24 @@ class LogDirectoryTest {
   }
 
   @Test
+  void trustsNoFileOfRatisWhoseCopyIsDamaged() throws IOException {
+    for (Path copy : List.of(group.resolve("vote"), group.resolve("members"))) {
+      long bit = 8 * (Files.size(copy) - 2);
+      Damage.flip(copy, bit);
+      assertThatThrownBy(files::check).hasMessageContaining(copy.toString());
+      Damage.flip(copy, bit);
+    }
+  }
+
+  @Test
+  void doubtsATermInWhichItDidNotVoteAlthoughRatisLostIt() throws IOException {
+    files.metadata().saveTerm(7);
+    Files.writeString(server.current().resolve("raft-meta"), "");
+    Damage.flip(server, "last");
+    assertThat(files.check().doubtTerm()).isEqualTo(7);
+  }
+
+  @Test
   void aDivergedStateStaysDamagedAfterARestart() {
     files.diverged("differs");
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);

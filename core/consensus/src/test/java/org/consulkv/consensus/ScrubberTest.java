@@ -23,6 +23,8 @@ class ScrubberTest {
       scrub(server);
       Damage.flipSnapshot(server);
       scrub(server);
+      LogDirectory.deleteTree(server.snapshots());
+      scrub(server);
       assertThat(server.reopen().stateMachine().commands()).containsExactly("first", "second");
     }
   }

@@ -29,7 +29,8 @@ public final class LeaderFences {
   /// The oldest first, by the hash of the node's name, whose length the caller chooses.
   private final SequencedMap<Bytes, Fence> fences = new LinkedHashMap<>();
 
-  /// @param running the unfinished writes with this fence and with earlier ones of its term
+  /// @param running the unfinished writes with this fence and with earlier ones; those of an
+  ///   earlier term may be retried in this one
   private record Fence(long value, long term, Set<CompletableFuture<Void>> running) {}
 
   /// @param term returns the current Raft term
@@ -45,8 +46,7 @@ public final class LeaderFences {
     long value = 1 + randomSource.below(Long.MAX_VALUE);
     synchronized (this) {
       Fence old = fences.remove(key);
-      Set<CompletableFuture<Void>> running =
-          old != null && old.term() == currentTerm ? old.running() : new HashSet<>();
+      Set<CompletableFuture<Void>> running = old != null ? old.running() : new HashSet<>();
       fences.put(key, new Fence(value, currentTerm, running));
       if (fences.size() > MAX_NODES) {
         fences.pollFirstEntry();

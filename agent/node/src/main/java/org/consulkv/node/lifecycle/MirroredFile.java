@@ -147,7 +147,9 @@ public final class MirroredFile {
             .addKeyValue("file", file)
             .addKeyValue("copy", copy)
             .addKeyValue("error", damage)
-            .log("restoring a damaged file from its copy"));
+            .log(
+                "restoring a damaged file from its copy; if you changed it, delete the copy"
+                    + " first"));
     tryStore(file, saved);
     return saved;
   }

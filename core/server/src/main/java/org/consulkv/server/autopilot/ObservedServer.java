@@ -116,6 +116,12 @@ final class ObservedServer {
   /// The limits within which a server is healthy.
   record HealthLimits(Duration maxWait, long term, long index, long maxTrailingLogs) {}
 
+  /// These two repairs end only with entries of a new term, which only a member receives.
+  private boolean storesEntries() {
+    Cause cause = cause(condition);
+    return cause == Cause.NONE || cause == Cause.LOST_LOG_END || cause == Cause.REWRITING_FILES;
+  }
+
   VoterPlan.Candidate candidate(long nowNanos) {
     ServerPart part = part();
     return new VoterPlan.Candidate(
@@ -123,7 +129,7 @@ final class ObservedServer {
         part.host(),
         member.status(),
         part.voter(),
-        answers && condition == null && !(keptOut && keptOutUntilNanos - nowNanos > 0),
+        answers && storesEntries() && !(keptOut && keptOutUntilNanos - nowNanos > 0),
         Duration.ofNanos(nowNanos - sinceNanos));
   }
 

@@ -6,7 +6,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -17,6 +16,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.digest.Sha256;
+import org.consulkv.base.file.DirectInput;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.StateMachine.SnapshotImage;
@@ -59,7 +59,7 @@ public final class SnapshotArchive {
   ///
   /// @throws IOException if it is damaged or cannot be read
   public static void verify(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file);
+    try (InputStream in = DirectInput.open(file);
         var tar = new GZIPInputStream(in, 1 << 16)) {
       UploadedSnapshot.read(tar, OutputStream.nullOutputStream(), Long.MAX_VALUE);
     } catch (EOFException e) {

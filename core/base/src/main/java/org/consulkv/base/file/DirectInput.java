@@ -1,4 +1,4 @@
-package org.consulkv.consensus;
+package org.consulkv.base.file;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 /// write.
 ///
 /// Threading: confined to one thread.
-final class DirectInput extends InputStream {
+public final class DirectInput extends InputStream {
   /// A multiple of the usual block sizes.
   private static final int BUFFER_BYTES = 1 << 18;
 
@@ -25,7 +25,7 @@ final class DirectInput extends InputStream {
   private boolean ended;
 
   /// Opens a file for reading.
-  interface Opener {
+  public interface Opener {
     InputStream open(Path file) throws IOException;
   }
 
@@ -34,7 +34,7 @@ final class DirectInput extends InputStream {
   }
 
   /// Uses the cache if the file system cannot bypass it.
-  static InputStream open(Path file) throws IOException {
+  public static InputStream open(Path file) throws IOException {
     try {
       if (BUFFER_BYTES % Math.max(1, Files.getFileStore(file).getBlockSize()) != 0) {
         return Files.newInputStream(file);
@@ -66,6 +66,12 @@ final class DirectInput extends InputStream {
     int count = Math.min(length, buffer.remaining());
     buffer.get(target, offset, count);
     return count;
+  }
+
+  /// A [java.util.zip.GZIPInputStream] asks whether anything follows.
+  @Override
+  public int available() {
+    return buffer.remaining();
   }
 
   /// A short read is the last one, because reads must start at a block.
