@@ -81,8 +81,9 @@ class SickMajorityTest {
     servers.underLoad(
         seed,
         () -> {
-          for (int cuts = TestScale.isLong() ? 8 : 1; cuts > 0; cuts--) {
-            PowerCut.TEARS_WRITES.inject(cluster.nodes(), random);
+          for (int cuts = TestScale.isLong() ? 8 : 2; cuts > 0; cuts--) {
+            PowerCut cut = cuts % 2 == 0 ? PowerCut.TEARS_WRITES : PowerCut.REORDERS_WRITES;
+            cut.inject(cluster.nodes(), random);
             cluster.nodes().forEach(Node::launch);
             servers.awaitRecovered();
           }
