@@ -88,10 +88,7 @@ public final class Load implements AutoCloseable {
 
   /// Like [#startOn], and also with expiring keys, atomic syncs and reads of the history, which
   /// must be configured. Only the nodes with these additions are asked for them.
-  public static Load startWithHistoryOn(List<? extends Endpoint> nodes, int clients, long seed) {
-    return startWithHistoryOn(nodes, clients, seed, 100);
-  }
-
+  ///
   /// @param clockPercent the rate of the fastest clock, which shortens the TTLs of keys
   public static Load startWithHistoryOn(
       List<? extends Endpoint> nodes, int clients, long seed, int clockPercent) {
