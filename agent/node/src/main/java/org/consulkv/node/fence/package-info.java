@@ -1,4 +1,4 @@
-/// Fencing tokens, which keep a delayed write of an agent from undoing a later one (ADR 0615).
+/// Fencing tokens, which keep a delayed write of an agent from undoing a later one (ADR 0619).
 @NullMarked
 package org.consulkv.node.fence;
 
