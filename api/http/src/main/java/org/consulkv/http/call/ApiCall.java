@@ -20,7 +20,6 @@ import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.PermissionDeniedException;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonDecodeException;
 import org.consulkv.server.json.JsonType;
@@ -142,9 +141,9 @@ public final class ApiCall {
     } catch (RequestRouting.RemoteDatacenterException e) {
       api.routing().forwardTo(this, e);
     } catch (ApiException e) {
-      boolean outdated = e.kind() == ErrorKind.FORBIDDEN || e instanceof UnusableStateException;
+
       Optional<CompletableFuture<Void>> refreshed =
-          mayRefresh && api.access().isEnabled() && outdated
+          mayRefresh && api.access().isEnabled() && api.routing().needsTokenRefresh(this, e)
               ? api.access().refresh(effectiveToken())
               : Optional.empty();
       if (refreshed.isEmpty()) {

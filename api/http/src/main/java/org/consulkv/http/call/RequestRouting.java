@@ -114,6 +114,16 @@ public final class RequestRouting {
     return call.scope() == Route.Scope.LEADER && forwarder.retry(call);
   }
 
+  /// Whether this agent may be able to answer after it has asked other servers about the token.
+  boolean needsTokenRefresh(ApiCall call, ApiException error) {
+    if (error instanceof UnusableStateException) {
+      return call.scope() != Route.Scope.SERVER
+          || call.route().has(Route.Trait.DESCRIBES_SERVER)
+          || call.api().operations().hasValidState();
+    }
+    return error.kind() == ErrorKind.FORBIDDEN;
+  }
+
   /// Whether the request may be forwarded to another datacenter, which has tokens of its own.
   boolean leavesDatacenter(ApiCall call) {
     String requested = requestedDatacenter(call);
