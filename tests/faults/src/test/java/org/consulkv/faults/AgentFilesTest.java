@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.consulkv.faults.cluster.Cluster;
+import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Filesystem;
@@ -33,12 +36,8 @@ class AgentFilesTest {
   @Test
   void keepsItsIdentityWithAFlippedBitInEachFileAndAFullDisk() throws IOException {
     try (Filesystem disk = Filesystem.inMemory(folder.resolve("disk"), 64);
-        Node node =
-            new Node(
-                NodeSettings.alone(folder)
-                    .in(disk.root())
-                    .with("encrypt", "\"AAECAwQFBgcICQoLDA0ODw==\""))) {
-      node.start();
+        Cluster cluster = Cluster.start(folder, 3, settings -> withKeyring(settings, disk))) {
+      Node node = cluster.nodes().getFirst();
       String id = Files.readString(disk.root().resolve("node-id"));
       Await.until(() -> Files.exists(disk.root().resolve("server_metadata.json")));
       node.kill();
@@ -55,16 +54,17 @@ class AgentFilesTest {
       Await.until(
           Duration.ofMinutes(1),
           () ->
-              node.client().get("/v1/agent/members") instanceof Answer.Reply reply
+              node.client().get("/v1/agent/self") instanceof Answer.Reply reply
                   && reply.body().contains(id),
           () -> "it starts with its id" + node.tail());
       assertThat(files)
           .hasSize(5)
           .allSatisfy(file ->
               assertThat(node.log())
-                  .contains("restoring a damaged file from its copy: file=" + file));
+                  .containsPattern("restoring a damaged file.* file=" + Pattern.quote(file + " ")));
       Files.delete(filler);
       node.awaitServing();
+      Replicas.assertAgree(cluster.nodes());
     }
   }
 
@@ -117,5 +117,11 @@ class AgentFilesTest {
       node.terminate();
       assertThat(node.log()).contains("new event: name=deploy", "Exit code");
     }
+  }
+
+  /// Puts the first server on the disk.
+  private static NodeSettings withKeyring(NodeSettings settings, Filesystem disk) {
+    return (settings.name().endsWith("1") ? settings.in(disk.root()) : settings)
+        .with("encrypt", "\"AAECAwQFBgcICQoLDA0ODw==\"");
   }
 }

@@ -49,7 +49,9 @@ class SignalsTest {
     sendAll(node.pid());
 
     Await.until(() -> node.log().contains("][G] 'consul."));
-    assertThat(node.log()).contains("Caught: signal=user_defined_1", "Caught: signal=alarm");
+    Await.until(() ->
+        node.log().contains("Caught: signal=user_defined_1")
+            && node.log().contains("Caught: signal=alarm"));
     assertThat(node.client().get("/v1/status/leader").reply().status()).isEqualTo(200);
   }
 

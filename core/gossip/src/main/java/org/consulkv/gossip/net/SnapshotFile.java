@@ -52,9 +52,10 @@ final class SnapshotFile implements AutoCloseable {
   private final List<String> lines = new ArrayList<>();
   private Writer out = Writer.nullWriter();
 
-  /// Whether the file has all lines. Otherwise the next line replaces it as a whole.
+  /// Whether the file has all lines. Otherwise a later line replaces it as a whole.
   private boolean complete;
 
+  private boolean failing;
   private int compactionSize;
 
   private SnapshotFile(Path path, SnapshotRecord previous) {
@@ -109,7 +110,7 @@ final class SnapshotFile implements AutoCloseable {
         out.flush();
         complete = true;
       }
-      if (!complete || lines.size() >= compactionSize) {
+      if (lines.size() >= compactionSize) {
         compact();
       }
     } catch (IOException e) {
@@ -118,6 +119,14 @@ final class SnapshotFile implements AutoCloseable {
   }
 
   private void writeFailed(IOException e) {
+    if (!complete) { // The work of a retry grows with the pool, and so does the distance between
+                     // retries.
+      compactionSize = lines.size() + lines.size() / 16;
+    }
+    if (failing) {
+      return;
+    }
+    failing = true;
     LOG.atWarn()
         .addKeyValue("file", path)
         .addKeyValue("error", e.toString())
@@ -131,6 +140,7 @@ final class SnapshotFile implements AutoCloseable {
     Writer previousOut = out;
     out = rewritten(path, record);
     complete = true;
+    failing = false;
     previousOut.close();
   }
 

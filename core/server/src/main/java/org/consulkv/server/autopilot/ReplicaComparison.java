@@ -59,7 +59,6 @@ public final class ReplicaComparison {
   /// Ids of the servers that ran another release when they last answered.
   private final Set<String> otherRelease = new TreeSet<>();
 
-  private long reportedGeneration = -1;
   private long rounds;
 
   /// The checksums of this server and of another at one index.
@@ -129,7 +128,7 @@ public final class ReplicaComparison {
               health.condition().hasValidState()
                   && own.generation() == generation
                   && round.isCurrent();
-          evaluate(current ? answers : List.of(), generation);
+          evaluate(current ? answers : List.of());
           return pause(answers);
         });
   }
@@ -176,10 +175,11 @@ public final class ReplicaComparison {
     return new Answer(server, pairs);
   }
 
-  private void evaluate(List<Answer> answers, long generation) {
+  private void evaluate(List<Answer> answers) {
     LogStatus status = log.get();
     Pair agreed = latestOfMajority(answers, status.peers()).orElse(null);
-    if (agreed != null && agreed.differs() && claimReport(generation)) {
+    if (agreed != null && agreed.differs() && haveOneRelease()) {
+      // Makes the state invalid, which prevents a second report.
       health.diverged(
           "the checksum at index "
               + agreed.index()
@@ -214,13 +214,8 @@ public final class ReplicaComparison {
         .max(Comparator.comparingLong(Pair::index));
   }
 
-  /// Allows one report for each state, and none while releases differ.
-  private synchronized boolean claimReport(long generation) {
-    if (!otherRelease.isEmpty() || reportedGeneration == generation) {
-      return false;
-    }
-    reportedGeneration = generation;
-    return true;
+  private synchronized boolean haveOneRelease() {
+    return otherRelease.isEmpty();
   }
 
   private synchronized void record(Answer answer) {

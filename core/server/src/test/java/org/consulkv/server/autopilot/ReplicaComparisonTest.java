@@ -234,6 +234,16 @@ class ReplicaComparisonTest {
     assertThat(health.reports).hasSize(2);
   }
 
+  @Test
+  void repeatsAReportThatTheLogHasIgnored() {
+    health.accepts = false;
+    outvote();
+    compare();
+    health.accepts = true;
+    compare();
+    assertThat(health.condition.hasValidState()).isFalse();
+  }
+
   private void outvote() {
     put(leader, "wrong");
     put(follower, "right");
@@ -251,6 +261,7 @@ class ReplicaComparisonTest {
     var image = new ByteArrayOutputStream();
     follower.capture().writeTo(image);
     leader.restore(new ByteArrayInputStream(image.toByteArray()));
+    health.condition = ServerCondition.HEALTHY;
   }
 
   private void compare() {
@@ -270,6 +281,7 @@ class ReplicaComparisonTest {
   private static final class Health implements LogHealth {
     final List<String> reports = new ArrayList<>();
     ServerCondition condition = ServerCondition.HEALTHY;
+    boolean accepts = true;
 
     @Override
     public ServerCondition condition() {
@@ -287,6 +299,9 @@ class ReplicaComparisonTest {
     @Override
     public void diverged(String detail) {
       reports.add(detail);
+      if (accepts) {
+        condition = new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, detail);
+      }
     }
   }
 }
