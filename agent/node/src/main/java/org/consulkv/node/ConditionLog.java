@@ -21,6 +21,7 @@ final class ConditionLog {
   private final ServerConditions conditions;
   private final Executor inOrder;
   private ServerCondition last = ServerCondition.HEALTHY;
+  private Set<String> lastAbsent = Set.of();
 
   private ConditionLog(ServerConditions conditions, Executor inOrder) {
     this.conditions = conditions;
@@ -34,8 +35,9 @@ final class ConditionLog {
   private void changed(ServerCondition now) {
     ServerCondition before = last;
     last = now;
-    if (now.cause() != before.cause()
-        || !Set.copyOf(now.awaited()).equals(Set.copyOf(before.awaited()))) {
+    Set<String> absent = Set.copyOf(conditions.absent(now));
+    if (now.cause() != before.cause() || !absent.equals(lastAbsent)) {
+      lastAbsent = absent;
       inOrder.execute(() -> write(before, now));
     }
   }
@@ -48,7 +50,7 @@ final class ConditionLog {
       return;
     }
     ConditionReport report = conditions.describe(conditions.self(), now);
-    if (!now.awaited().isEmpty()) {
+    if (!report.awaited().isEmpty()) {
       line(Level.ERROR, report)
           .addKeyValue("awaited", String.join(",", report.awaited()))
           .log("this server may have lost acknowledged writes, waiting for other voters");

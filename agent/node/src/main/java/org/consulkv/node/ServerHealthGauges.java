@@ -50,7 +50,7 @@ final class ServerHealthGauges {
         GaugeMetric.RAFT_AWAITED_VOTERS,
         () ->
             conditions.all().values().stream()
-                .flatMap(it -> it.awaited().stream())
+                .flatMap(it -> conditions.absent(it).stream())
                 .distinct()
                 .count());
     for (Cause cause : EnumSet.complementOf(EnumSet.of(Cause.NONE))) {

@@ -57,4 +57,14 @@ class ConditionLogTest {
     assertThat(logged.list.getLast().getKeyValuePairs().toString())
         .contains("awaited=\"node-c\"", "raft recover' would lose");
   }
+
+  @Test
+  void advisesToStartNoVoterThatRunsAndIsDamagedToo() {
+    health.setPeer("b", new ServerCondition(Cause.DAMAGED_FILES, ""));
+    health.set(new ServerCondition(Cause.DAMAGED_FILES, "", List.of("b")));
+
+    assertThat(logged.list.getLast().getKeyValuePairs().toString())
+        .contains("raft recover")
+        .doesNotContain("node-b");
+  }
 }

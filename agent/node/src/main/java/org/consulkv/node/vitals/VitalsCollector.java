@@ -160,7 +160,7 @@ public final class VitalsCollector implements Vitals {
     if (!own.isHealthy()) {
       faults.add(ConditionReport.word(own.cause()));
     }
-    if (!own.awaited().isEmpty()) {
+    if (server.filter(it -> !it.conditions().absent(own).isEmpty()).isPresent()) {
       faults.add("awaits-voters");
     }
     return faults;

@@ -4,7 +4,6 @@ import static org.consulkv.server.json.JsonTypes.TEXT;
 
 import java.util.List;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.json.JsonMapping;
 
@@ -35,10 +34,7 @@ public record ConditionReport(String node, Cause cause, String detail, List<Stri
       return "start or reconnect "
           + String.join(", ", awaited)
           + "; 'consul operator raft recover' would lose the acknowledged writes that are intact"
-          + " only there"
-          + (cause.state() == ServerCondition.State.DAMAGED
-              ? ", but is needed on an intact server if a majority is damaged"
-              : "");
+          + " only there";
     }
     return switch (cause) {
       case NONE -> "";
@@ -49,8 +45,9 @@ public record ConditionReport(String node, Cause cause, String detail, List<Stri
       case STUCK_APPLY -> "if this lasts, save the output of 'consul debug' and restart the server";
       case FULL_DISK -> "free some space or enlarge the volume; the server then returns by itself";
       case DAMAGED_FILES, DIVERGED_STATE ->
-          "keep its files; the server repairs itself while the other servers have a leader;"
-              + " if they are no majority, run 'consul operator raft recover' on an intact one";
+          "keep its files; the server repairs itself while the other servers have a leader. If a"
+              + " majority is damaged, 'consul operator raft recover' on an intact server loses the"
+              + " writes that only the damaged ones had";
       case FETCHING_STATE, LOST_LOG_END, REWRITING_FILES ->
           "keep the other servers running until the repair ends, and check the disk";
       case UNKNOWN -> "read the log of that server, which runs a later release";

@@ -1,5 +1,6 @@
 package org.consulkv.server.condition;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -71,6 +72,15 @@ public record ServerConditions(String self, LogHealth health, UnaryOperator<Stri
         names.apply(id),
         condition.cause(),
         condition.detail(),
-        condition.awaited().stream().map(names).sorted().toList());
+        absent(condition).stream().map(names).sorted().toList());
+  }
+
+  /// The ids of the awaited voters, without those that run and are damaged too: nobody should be
+  /// advised to start them.
+  public List<String> absent(ServerCondition condition) {
+    Map<String, ServerCondition> known = all();
+    return condition.awaited().stream()
+        .filter(id -> known.getOrDefault(id, ServerCondition.HEALTHY).hasValidState())
+        .toList();
   }
 }

@@ -137,7 +137,8 @@ function columns(leaderIndex, agentOf) {
     {
       title: "Status",
       style: "narrow",
-      cell: (row) => (row.Healthy ? badge("passing", "healthy") : badge("critical", row.Condition?.State ?? "unhealthy")),
+      cell: (row) =>
+        row.Healthy ? badge("passing", "healthy") : badge("critical", row.Condition?.State ?? "unhealthy"),
     },
     { title: "Server", cell: (row) => html`<a href=${link("nodes", row.Name)}>${row.Name}</a> ${tags([row.Status])}` },
     { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },
