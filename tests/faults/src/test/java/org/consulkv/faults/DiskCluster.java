@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.Voters;
@@ -36,7 +35,6 @@ final class DiskCluster implements AutoCloseable {
   private static final String OLD_KEY = "/v1/kv/old";
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
-  private static final Set<DataFile> NEED_SNAPSHOTS = Set.of(DataFile.SNAPSHOT, DataFile.MEMBERS);
 
   private final Cluster cluster;
 
@@ -48,21 +46,24 @@ final class DiskCluster implements AutoCloseable {
     }
   }
 
-  /// @param faults if one of them needs a snapshot, the servers take snapshots often
+  /// @param faults if one needs it, the servers take snapshots often and keep old segments longer
   DiskCluster(Path folder, List<DiskFault> faults) {
     System.out.println("data and logs are in " + folder);
-    boolean snapshots = faults.stream().anyMatch(DiskCluster::needsSnapshots);
+    boolean snapshots = faults.stream().anyMatch(DiskCluster::needsOldFiles);
     cluster = Cluster.start(folder, 3, settings -> settings(settings, snapshots));
   }
 
-  static boolean needsSnapshots(DiskFault fault) {
-    return fault.files().stream().anyMatch(NEED_SNAPSHOTS::contains);
+  static boolean needsOldFiles(DiskFault fault) {
+    return fault == DiskFault.FLIPPED_SNAPSHOT || fault == DiskFault.ROTTEN_CLOSED_SEGMENT;
   }
 
   private static NodeSettings settings(NodeSettings usual, boolean snapshots) {
     NodeSettings settings = FaultyDisk.attach(usual.with("performance", "{}"));
     return snapshots
-        ? settings.with("raft_snapshot_threshold", "100").with("raft_snapshot_interval", "\"2s\"")
+        ? settings
+            .with("raft_snapshot_threshold", "100")
+            .with("raft_trailing_logs", "1000000")
+            .with("raft_snapshot_interval", "\"2s\"")
         : settings;
   }
 
@@ -75,7 +76,8 @@ final class DiskCluster implements AutoCloseable {
     List<AlwaysUp> servers =
         cluster.nodes().stream().map(node -> new AlwaysUp(node.client())).toList();
     try (Load load = Load.startWithStaleReadsOn(servers, CLIENTS, seed)) {
-      withStaleReads(faults);
+      awaitRecovered();
+      faults.run();
       long before = load.done();
       Await.until(RECOVERY, () -> load.done() > before + 100, () -> "answers" + cluster.tails());
       load.stop();
@@ -87,6 +89,9 @@ final class DiskCluster implements AutoCloseable {
 
   /// Runs faults while each server is asked for a key that all of them have applied. A server that
   /// has lost its state may fail, but must not deny that the key exists.
+  ///
+  /// The cluster must keep a leader: a server that restarts without one answers stale reads from
+  /// its last snapshot (ADR 0186).
   void withStaleReads(Runnable faults) {
     assertThat(cluster.leader().client().put(OLD_KEY, "old").reply().status()).isEqualTo(200);
     awaitRecovered();

@@ -25,12 +25,14 @@ import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// One server of three has a disk fault, while clients use all of them.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @FaultTier
+@Isolated
 class SickServerTest {
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
   private static final Duration PROMPT = Duration.ofSeconds(1);
@@ -77,7 +79,7 @@ class SickServerTest {
             Stream.of(DiskFault.values())
                 .flatMap(fault -> Stream.of(Role.values()).map(role -> new Case(fault, role)))
                 .filter(one -> Pattern.compile(selected).matcher(one.toString()).find())
-                .collect(Collectors.partitioningBy(one -> DiskCluster.needsSnapshots(one.fault())))
+                .collect(Collectors.partitioningBy(one -> DiskCluster.needsOldFiles(one.fault())))
                 .values()
                 .stream()
                 .flatMap(cases -> cases.stream().gather(Gatherers.windowFixed(CASES_PER_CLUSTER)))
@@ -88,7 +90,8 @@ class SickServerTest {
   @MethodSource("clusters")
   void theClusterContinuesAndTheServerReturns(List<Case> cases) {
     try (var servers = new DiskCluster(folder, cases.stream().map(Case::fault).toList())) {
-      servers.underLoad(seed, () -> cases.forEach(one -> run(servers, one)));
+      servers.underLoad(
+          seed, () -> servers.withStaleReads(() -> cases.forEach(one -> run(servers, one))));
     }
   }
 
