@@ -294,7 +294,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
                 notifier);
     notifier.execute(() ->
         LOG.atWarn()
-            .addKeyValue("reason", handover.reason())
+            .addKeyValue("detail", handover.reason())
             .addKeyValue("successor", handover.successor().orElse("any"))
             .log("giving up leadership"));
   }

@@ -3,7 +3,6 @@ package org.consulkv.consensus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +173,11 @@ final class LogDirectory {
     return logDirectory.resolve("replacement");
   }
 
+  /// Whether the old files are gone, and the next check will put the replacement in their place.
+  boolean isReplaced() {
+    return Files.exists(replacement(config.directory())) && Files.notExists(group);
+  }
+
   /// Returns [#replacement], without the remains of an earlier attempt or repair.
   Path newReplacement() throws IOException {
     completeReplacement();
@@ -185,17 +189,15 @@ final class LogDirectory {
   /// Sets all files aside, and returns where. The next check puts the replacement in their place.
   Path replace() throws IOException {
     Path aside = quarantine.newFolder();
-    Files.move(group, aside.resolve("log"), StandardCopyOption.ATOMIC_MOVE);
-    divergence = null;
+    divergence = null; // the old files have its record
+    DurableFiles.moveDirectory(group, aside.resolve("log"));
     return aside;
   }
 
-  /// A replacement is complete if the old files are gone, also after a crash.
   private void completeReplacement() throws IOException {
     Path replacement = replacement(config.directory());
-    if (Files.exists(replacement) && Files.notExists(group)) {
-      Files.move(replacement, group, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.syncDirectory(config.directory());
+    if (isReplaced()) {
+      DurableFiles.moveDirectory(replacement, group);
     } else if (Files.exists(group)) {
       deleteTree(replacement);
     }

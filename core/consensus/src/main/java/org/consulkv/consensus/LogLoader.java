@@ -37,14 +37,12 @@ final class LogLoader {
     keep = OptionalLong.of(index);
   }
 
-  /// Makes the next load replace the state.
-  void filesReplaced() {
-    loaded = false;
-    keep = OptionalLong.empty();
-  }
-
   /// @throws DamagedLogException if the files need a repair
   void load() throws IOException {
+    if (directory.isReplaced()) {
+      loaded = false;
+      keep = OptionalLong.empty();
+    }
     if (keep.isPresent()) {
       directory.segments().truncateAfter(keep.getAsLong());
       keep = OptionalLong.empty();
@@ -56,6 +54,7 @@ final class LogLoader {
       snapshots.restore(files.log().first());
       loaded = true;
     }
+    snapshots.resume();
     if (files.last() < replica.applied().getIndex()) {
       // Files were lost while this server ran. Ratis would assign applied indexes again.
       snapshots.rewrite().join();

@@ -57,9 +57,8 @@ final class PeerRepair {
 
   /// Starts Ratis again.
   interface Reopener {
-    /// @param replaced whether the files are new, so that the state must be loaded from them
-    /// @throws DamagedLogException if they are still damaged
-    void reopen(boolean replaced) throws IOException;
+    /// @throws DamagedLogException if the files are still damaged
+    void reopen() throws IOException;
   }
 
   PeerRepair(
@@ -127,7 +126,7 @@ final class PeerRepair {
       } else if (source.isPresent()) {
         fetches++;
         replaceFiles(source.get());
-        log.reopen(true);
+        log.reopen();
         finish();
       }
       return POLL;
@@ -170,7 +169,7 @@ final class PeerRepair {
 
   private boolean reopensAsItIs() throws IOException {
     try {
-      log.reopen(false);
+      log.reopen();
       return true;
     } catch (DamagedLogException still) {
       checkedNanos = System.nanoTime();

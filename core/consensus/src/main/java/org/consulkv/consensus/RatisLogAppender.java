@@ -185,7 +185,7 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
     Iterator<InstallSnapshotRequestProto> parts = snapshot.iterator();
     @Nullable InstallSnapshotReplyProto reply = null;
     while (parts.hasNext() && (reply == null || reply.getServerReply().getSuccess())) {
-      InstallSnapshotRequestProto part = onVirtualThread(parts::next);
+      InstallSnapshotRequestProto part = onOtherThread(parts::next);
       // Ratis puts the server's current term into a part, which may be that of the next leader.
       if (!leads.getAsBoolean()) {
         throw new InterruptedIOException("this server is no longer the leader");
@@ -205,9 +205,11 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
   /// Ratis creates the parts while it holds the lock of the server. A leader that steps down holds
   /// this lock while it waits for the thread of this appender to end, so another thread has to wait
   /// for it.
-  private static <T> T onVirtualThread(Supplier<T> task) throws IOException {
+  private static <T> T onOtherThread(Supplier<T> task) throws IOException {
     try {
-      return CompletableFuture.supplyAsync(task, Thread::startVirtualThread).get();
+      return CompletableFuture.supplyAsync(
+              task, Thread.ofPlatform().daemon().name("raft-snapshot-read")::start)
+          .get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw (IOException) new InterruptedIOException().initCause(e);

@@ -367,7 +367,7 @@ final class RatisSupervisor<R> {
       return;
     }
     try {
-      reopen(false);
+      reopen();
     } catch (IOException | RuntimeException notYet) {
       notReopened(notYet);
     } catch (OutOfMemoryError e) { // of threads or direct buffers, which may be free later
@@ -392,11 +392,7 @@ final class RatisSupervisor<R> {
     }
   }
 
-  /// See [PeerRepair.Reopener].
-  private void reopen(boolean replaced) throws IOException {
-    if (replaced) {
-      loader.filesReplaced();
-    }
+  private void reopen() throws IOException {
     disk.require(0);
     if (probe.last().failure().cause() == ServerCondition.Cause.DISK_ERRORS) {
       throw new IOException(probe.last().failure().detail());

@@ -113,7 +113,6 @@ final class SnapshotScheduler<R> {
         replica.restore(snapshot);
         newest = snapshot.at();
         newestBytes = Files.size(snapshot.file());
-        suspended = false;
         return;
       } catch (LaterVersionException intact) {
         throw intact;
@@ -146,9 +145,13 @@ final class SnapshotScheduler<R> {
     }
   }
 
-  /// Waits for the snapshot that is being written, and takes none until [#restore] has loaded one.
+  /// Waits for the snapshot that is being written, and takes none until [#resume].
   void suspend() {
     onWriter(() -> suspended = true).join();
+  }
+
+  void resume() {
+    suspended = false;
   }
 
   /// Takes and verifies a snapshot, even of an unchanged state, and deletes all files that it

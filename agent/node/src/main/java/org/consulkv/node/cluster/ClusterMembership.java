@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -50,7 +49,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final String name;
   private final RandomSource randomSource;
   private final Clock clock;
-  private final Map<String, String> joinErrors = new ConcurrentSkipListMap<>();
+  private final Map<String, String> joinErrors = new TreeMap<>(); // guarded by itself
 
   private ClusterMembership(
       AgentConfig config, AgentDependencies parts, AgentNetwork network, Metrics metrics) {
@@ -201,15 +200,19 @@ public final class ClusterMembership implements AutoCloseable {
     try {
       int joined = JoinAttempt.join(pool.await(), List.of(address));
       if (joined > 0 && pool.equals(lan)) {
-        joinErrors.clear();
+        synchronized (joinErrors) {
+          joinErrors.clear();
+        }
       }
       return joined;
     } catch (AgentException e) {
       if (pool.equals(lan)) {
-        if (joinErrors.size() >= MAX_JOIN_ERRORS) {
-          joinErrors.clear();
+        synchronized (joinErrors) {
+          if (joinErrors.size() >= MAX_JOIN_ERRORS) {
+            joinErrors.clear();
+          }
+          joinErrors.put(address, String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip());
         }
-        joinErrors.put(address, String.valueOf(e.getMessage()).replaceAll("\\s+", " ").strip());
       }
       throw e;
     }
@@ -217,7 +220,12 @@ public final class ClusterMembership implements AutoCloseable {
 
   /// The latest errors of joining the LAN pool; empty while another member is alive.
   public String joinError() {
-    return joinErrors.isEmpty() || hasOthers() ? "" : String.join("; ", joinErrors.values());
+    if (hasOthers()) {
+      return "";
+    }
+    synchronized (joinErrors) {
+      return String.join("; ", joinErrors.values());
+    }
   }
 
   /// Marks a failed member as left. A server that is removed from the LAN pool is removed from the

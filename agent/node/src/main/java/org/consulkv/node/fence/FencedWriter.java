@@ -61,8 +61,9 @@ public final class FencedWriter {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality") // each renewal has its own future
   private synchronized void discard(CompletableFuture<Long> fence) {
-    if (fence.equals(current)) {
+    if (fence == current) {
       current = null;
     }
   }

@@ -57,6 +57,7 @@ public final class LeaderFences {
   }
 
   /// Starts the write if its fence is current. Otherwise fails with a [StaleFenceException].
+  @SuppressWarnings("CollectionUndefinedEquality") // each write has its own future
   public CompletableFuture<Void> admit(
       String node, long value, Supplier<CompletableFuture<Void>> write) {
     if (value == NONE) {

@@ -115,6 +115,7 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
         .on(KeyCheckCalls.SERVER_ASSIGNED.name(), this::serverAssigned);
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
   private CompletableFuture<Bytes> serverAssigned(Bytes request) {
     AssignmentQuery query = KeyCheckCalls.SERVER_ASSIGNED.decodeRequest(request);
     var read = new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from());

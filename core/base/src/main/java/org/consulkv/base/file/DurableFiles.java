@@ -97,6 +97,15 @@ public final class DurableFiles {
     syncDirectory(directory(file));
   }
 
+  /// Renames a directory whose content is synced.
+  ///
+  /// @param target must not exist, and be in the same file system
+  public static void moveDirectory(Path source, Path target) throws IOException {
+    Path _ = Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+    syncDirectory(directory(target));
+    syncDirectory(directory(source));
+  }
+
   /// Deletes a file if it exists.
   public static void delete(Path file) throws IOException {
     FileThreads.run(() -> {

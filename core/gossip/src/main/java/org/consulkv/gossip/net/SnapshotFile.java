@@ -120,7 +120,7 @@ final class SnapshotFile implements AutoCloseable {
 
   private void writeFailed(IOException e) {
     if (!complete) { // The work of a retry grows with the pool, and so does the distance between
-                     // retries.
+      // retries.
       compactionSize = lines.size() + lines.size() / 16;
     }
     if (failing) {

@@ -1,10 +1,10 @@
 package org.consulkv.server.log;
 
 import java.time.Duration;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.ServerCondition;
@@ -96,7 +96,7 @@ public final class ReadBarrier {
         ? behind()
         : new UnusableStateException(
             "this server has no valid state ("
-                + condition.cause().name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                + Ascii.lower(condition.cause().name()).replace('_', ' ')
                 + ") and needs a cluster leader to answer");
   }
 

@@ -46,7 +46,7 @@ public enum DiskFault {
   ROTTEN_LOG_MIDDLE,
   ROTTEN_CLOSED_SEGMENT;
 
-  private static final Duration REACH_LIMIT = Duration.ofSeconds(120);
+  private static final Duration REACH_LIMIT = Duration.ofMinutes(2);
 
   /// Returns the files in which this fault flips a bit. They must exist.
   public List<DataFile> files() {

@@ -169,7 +169,9 @@ public final class FaultyDisk {
 
   private void write(ByteBuffer bytes) {
     try {
-      Files.write(control, bytes.array(), StandardOpenOption.WRITE);
+      byte[] content = new byte[bytes.capacity()];
+      bytes.get(0, content);
+      Files.write(control, content, StandardOpenOption.WRITE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
