@@ -131,7 +131,7 @@ class DoctorFaultsTest {
   void namesFaultsOfDisksOnTheSickServerAndOnAnother() {
     selected(DiskFault.values()).stream()
         .filter(fault -> expected(fault).isPresent())
-        .collect(Collectors.groupingBy(DiskCluster::needsSnapshots))
+        .collect(Collectors.groupingBy(DiskCluster::needsOldFiles))
         .forEach((_, faults) -> {
           try (var servers = new DiskCluster(directory(faults.getFirst().name()), faults)) {
             faults.forEach(fault -> examine(servers, fault));
@@ -150,7 +150,7 @@ class DoctorFaultsTest {
   private void examine(DiskCluster servers, DiskFault fault) {
     servers.awaitRecovered();
     Node writer = servers.cluster().leader();
-    for (int i = 0; i < (DiskCluster.needsSnapshots(fault) ? 150 : 5); i++) {
+    for (int i = 0; i < (DiskCluster.needsOldFiles(fault) ? 150 : 5); i++) {
       assertThat(writer.client().put("/v1/kv/k" + i, "v").reply().status()).isEqualTo(200);
     }
     servers.prepare(fault);
