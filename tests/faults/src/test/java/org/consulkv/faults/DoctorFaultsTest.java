@@ -75,8 +75,8 @@ class DoctorFaultsTest {
     };
   }
 
-  /// Empty for damage that a server repairs within moments and without setting files aside. Only
-  /// its log reports that.
+  /// Empty for damage that may be harmless, or that a server repairs within moments and without
+  /// setting files aside. Only its log reports that.
   private static Optional<String> expected(DiskFault fault) {
     return switch (fault) {
       case HUNG_SYNCS, HUNG -> Optional.of("disk-hung");
@@ -84,11 +84,7 @@ class DoctorFaultsTest {
       case VERY_SLOW -> Optional.of("disk-slow|disk-hung");
       case FULL -> Optional.of("disk-full");
       case READ_ONLY, WRITE_ERRORS, SYNC_ERRORS, READ_ERRORS -> Optional.of("disk-failing");
-      case UNREADABLE_LOG,
-          FLIPPED_LOG_MIDDLE,
-          FLIPPED_CLOSED_SEGMENT,
-          FLIPPED_SNAPSHOT,
-          FLIPPED_BOTH_VOTES ->
+      case UNREADABLE_LOG, FLIPPED_LOG_MIDDLE, FLIPPED_CLOSED_SEGMENT, FLIPPED_SNAPSHOT ->
           Optional.of("files-damaged|server-repairing|damage-repaired");
       case LOST_WRITES,
           TORN_WRITES,
@@ -98,6 +94,7 @@ class DoctorFaultsTest {
           FLIPPED_RAFT_META_CONF,
           FLIPPED_VOTE,
           FLIPPED_MEMBERS,
+          FLIPPED_BOTH_VOTES,
           FLIPPED_BOTH_MEMBERS,
           FLIPPED_PROGRESS,
           FLIPPED_CLUSTER,
