@@ -110,7 +110,7 @@ final class PeerReports {
     });
   }
 
-  private CompletableFuture<HealthReport> ask(String id) {
+  CompletableFuture<HealthReport> ask(String id) {
     Bytes request =
         encode(out -> {
           out.writeUTF(id);

@@ -80,8 +80,13 @@ final class StateTransfer {
     var in = new DataInputStream(request);
     String caller = in.readUTF();
     String ticket = in.readUTF();
-    HealthReport report = peers.of(caller);
-    if (report == null || !report.ticketHash().equals(hash(ticket))) {
+    boolean genuine =
+        peers
+            .ask(caller)
+            .handle(
+                (report, failure) -> failure == null && report.ticketHash().equals(hash(ticket)))
+            .join();
+    if (!genuine) {
       throw refusal("the leader has no report of this server's damage");
     }
     if (!sending.compareAndSet(false, true)) {
