@@ -45,7 +45,8 @@ final class InitialTokens {
   private final String agentSecret;
   private final Runnable done;
 
-  /// @param done runs, repeatedly, while the state of this server has the tokens
+  /// @param done runs, repeatedly, while the state of this server has the tokens, or is damaged so
+  ///   that other servers resolve them
   InitialTokens(
       Server server, Timers timers, String managementSecret, String agentSecret, Runnable done) {
     this.server = server;
@@ -66,7 +67,7 @@ final class InitialTokens {
   }
 
   private CompletableFuture<Duration> step() {
-    if (read(new TokenReads.IsBootstrapped())) {
+    if (!server.operations().hasValidState() || read(new TokenReads.IsBootstrapped())) {
       done.run();
       return CompletableFuture.completedFuture(DONE_INTERVAL);
     }
