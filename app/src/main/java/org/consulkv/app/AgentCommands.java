@@ -98,6 +98,11 @@ final class AgentCommands implements AgentRuntime {
   public StoppedServer stoppedServer() {
     return new StoppedServer() {
       @Override
+      public Optional<String> logDamage(Path raft) throws IOException {
+        return LogRecovery.logDamage(raft);
+      }
+
+      @Override
       public Optional<Entry> lastEntry(Path raft) throws IOException {
         return LogRecovery.lastEntry(raft).map(last -> new Entry(last.term(), last.index()));
       }

@@ -90,6 +90,13 @@ public final class CliRunner {
     public StoppedServer stoppedServer() {
       return new StoppedServer() {
         @Override
+        public Optional<String> logDamage(Path raft) {
+          return Files.exists(raft.resolve("flipped"))
+              ? Optional.of("log_1: wrong checksum")
+              : Optional.empty();
+        }
+
+        @Override
         public Optional<Entry> lastEntry(Path raft) {
           return Files.isDirectory(raft.resolve("entries"))
               ? Optional.of(new Entry(3, 42))

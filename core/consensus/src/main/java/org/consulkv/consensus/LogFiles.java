@@ -120,6 +120,17 @@ final class LogFiles {
     return Optional.empty();
   }
 
+  /// Describes the first entry that cannot be read; does not change any file.
+  Optional<String> firstDamage() throws IOException {
+    for (LogSegment segment : segments()) {
+      Optional<String> damage = segment.scan(segment.end()).damage();
+      if (damage.isPresent()) {
+        return Optional.of(segment.file() + ": " + damage.get());
+      }
+    }
+    return Optional.empty();
+  }
+
   /// Removes all entries after `last`, which must not have been acknowledged.
   void truncateAfter(long last) throws IOException {
     for (LogSegment segment : segments().reversed()) {
@@ -168,7 +179,7 @@ final class LogFiles {
         .addKeyValue("file", end.file())
         .addKeyValue("damage", end.damage())
         .addKeyValue("bytes", Files.size(end.file()) - end.intactBytes())
-        .log("truncated an unfinished write at the end of the log");
+        .log("truncated an unfinished or damaged write at the end of the log");
     truncate(end.file(), end.intactBytes());
   }
 

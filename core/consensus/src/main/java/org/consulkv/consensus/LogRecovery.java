@@ -74,6 +74,14 @@ public final class LogRecovery {
         .map(last -> new LastEntry(last.getTerm(), last.getIndex() + 1));
   }
 
+  /// Describes the first unreadable entry in the log of a stopped server, which may be an
+  /// unfinished write. Does not change any file.
+  ///
+  /// @param directory of the log
+  public static Optional<String> logDamage(Path directory) throws IOException {
+    return new LogFiles(RatisNode.groupDirectory(directory).resolve("current")).firstDamage();
+  }
+
   private static void check(RatisLogConfig config, List<Peer> members) {
     Set<String> ids = new HashSet<>();
     for (Peer member : members) {

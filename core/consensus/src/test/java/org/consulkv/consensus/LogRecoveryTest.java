@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.consulkv.ports.LogStatus;
@@ -81,6 +82,20 @@ class LogRecoveryTest {
     assertThat(survivor.log().status().peers())
         .extracting(Peer::id)
         .containsExactlyInAnyOrder("n1", "n2");
+  }
+
+  @Test
+  void reportsADamagedEntryWithoutChangingIt() throws IOException {
+    Path log = survivor.config().directory();
+    assertThat(LogRecovery.logDamage(log)).isEmpty();
+    LogSegment segment =
+        new LogFiles(RatisNode.groupDirectory(log).resolve("current")).segments().getFirst();
+    byte[] bytes = Files.readAllBytes(segment.file());
+    bytes[(int) segment.scan(segment.end()).intactBytes() - 1] ^= 1;
+    Files.write(segment.file(), bytes);
+    assertThat(LogRecovery.logDamage(log).orElseThrow())
+        .contains(segment.file().toString(), "checksum");
+    assertThat(Files.readAllBytes(segment.file())).isEqualTo(bytes);
   }
 
   @Test

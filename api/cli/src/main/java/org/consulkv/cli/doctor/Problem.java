@@ -34,6 +34,7 @@ enum Problem {
   NO_LEADER(
       "The cluster has no leader, so it accepts no writes",
       """
+      If a finding above names a cause, remove that first: a damaged server may be unable to vote. \
       Start the missing servers, and open port 8300 between all servers. A new cluster waits for \
       bootstrap_expect servers. If a majority is lost for good, follow "Recover from a lost \
       majority" in the operations guide.\
@@ -105,7 +106,7 @@ enum Problem {
       """),
   NO_FAILURE_TOLERANCE(
       "The loss of one server would stop all writes",
-      "Run three or five healthy voters. Do not restart a server until then."),
+      "Run three or five healthy voters. Do not restart a healthy server until then."),
   EVEN_VOTERS(
       "The number of voters is even",
       """

@@ -74,6 +74,9 @@ public final class RaftRecover extends Command {
       Path target = directory.resolve("raft").resolve("peers.json");
       terminal.print("This server is " + id + ".");
       terminal.print(describeLog(directory.resolve("raft")));
+      server
+          .logDamage(directory.resolve("raft"))
+          .ifPresent(damage -> terminal.print("Warning: its log is damaged (" + damage + ")."));
       terminal.print(
           "Acknowledged writes are lost for good if only unlisted servers have them intact. If a"
               + " server logs that it waits for other voters, start those instead.");

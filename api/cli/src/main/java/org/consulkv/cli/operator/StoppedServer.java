@@ -17,6 +17,11 @@ public interface StoppedServer {
   /// @param raft the directory of the log
   Optional<Entry> lastEntry(Path raft) throws IOException;
 
+  /// Describes the first entry of the log that cannot be read, if any. Changes nothing.
+  ///
+  /// @param raft the directory of the log
+  Optional<String> logDamage(Path raft) throws IOException;
+
   /// Replaces a file durably: when this method returns, the file survives a power failure.
   void write(Path file, String text) throws IOException;
 }

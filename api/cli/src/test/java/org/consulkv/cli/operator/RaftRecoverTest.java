@@ -63,6 +63,15 @@ class RaftRecoverTest {
   }
 
   @Test
+  void warnsOfADamagedLog() throws IOException {
+    assertThat(recover()).isZero();
+    assertThat(shell.out()).doesNotContain("damaged");
+    Files.createFile(data.resolve("raft/flipped"));
+    assertThat(recover()).isZero();
+    assertThat(shell.out()).contains("its log is damaged (log_1: wrong checksum)");
+  }
+
+  @Test
   void refusesAListWithoutThisServer() {
     assertThat(recover("-write", "-peer=" + OTHER + "@10.0.0.1:8300")).isEqualTo(1);
     assertThat(shell.err()).contains("is not in the list of servers");
