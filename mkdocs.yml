@@ -68,6 +68,12 @@ nav:
       - Additions in Consul's releases: reference/consul-releases.md
       - OpenAPI: reference/openapi.md
       - Glossary: reference/glossary.md
+  - Reference by feature:
+      - Keys in detail: reference/kv.md
+      - Keys from files in detail: reference/kv-sync.md
+      - Keys with health in detail: reference/key-health.md
+      - Streams in detail: reference/streams.md
+      - Operations in detail: reference/operations.md
   - Internals:
       - Architecture: internals/architecture.md
       - Recipes: internals/recipes.md

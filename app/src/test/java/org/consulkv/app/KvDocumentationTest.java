@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the examples of the guides on keys in a shell, against a server with the configuration of
-/// each page.
+/// each guide. The examples of the reference page with the same name continue in that shell.
 @Timeout(240)
 @ProcessTier
 class KvDocumentationTest {
@@ -36,7 +36,8 @@ class KvDocumentationTest {
   @ParameterizedTest
   @ValueSource(strings = {"kv.md", "kv-sync.md", "key-health.md"})
   void examplesPrintWhatThePageSays(String name, @TempDir Path folder) throws Exception {
-    String page = withFreePorts(Files.readString(findPage(name)));
+    String guide = Files.readString(findPage("guides", name));
+    String page = withFreePorts(guide + Files.readString(findPage("reference", name)));
     var script = new StringBuilder();
     List<String> expected = new ArrayList<>();
     for (String line : blocks(page, "console").lines().toList()) {
@@ -50,7 +51,7 @@ class KvDocumentationTest {
     String server =
         "server = true bootstrap = true bind_addr = \"127.0.0.1\" data_dir = \"%s\"\n"
             .formatted(folder.resolve("data"));
-    String settings = blocks(page, "hcl");
+    String settings = blocks(guide, "hcl");
     try (TestAgent agent = new TestAgent(false, server + settings)) {
       Await.until(
           Duration.ofSeconds(60),
@@ -125,8 +126,8 @@ class KvDocumentationTest {
   }
 
   /// Tests run in the directory of the module or in that of the project.
-  private static Path findPage(String name) {
-    Path page = Path.of("docs", "guides", name);
+  private static Path findPage(String section, String name) {
+    Path page = Path.of("docs", section, name);
     return Files.exists(page) ? page : Path.of("..").resolve(page);
   }
 }
