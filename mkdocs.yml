@@ -39,6 +39,7 @@ nav:
   - Overview: index.md
   - Guides:
       - Tutorial: guides/tutorial.md
+      - Concepts: guides/concepts.md
       - Key-value store: guides/kv.md
       - Options of checks: guides/check-options.md
       - Status of checks: guides/check-status.md
@@ -74,6 +75,18 @@ nav:
       - Keys with health in detail: reference/key-health.md
       - Streams in detail: reference/streams.md
       - Operations in detail: reference/operations.md
+      - Options of checks in detail: reference/check-options.md
+      - Status of checks in detail: reference/check-status.md
+      - Findings of the doctor: reference/doctor.md
+      - Locks in detail: reference/locks.md
+      - Web interface in detail: reference/web-interface.md
+      - Installation in detail: reference/install.md
+      - Monitoring in detail: reference/monitoring.md
+      - Sizing in detail: reference/sizing.md
+      - Security in detail: reference/security.md
+      - Service identity in detail: reference/service-identity.md
+      - Integrations in detail: reference/integrations.md
+      - Migration in detail: reference/migration.md
   - Internals:
       - Architecture: internals/architecture.md
       - Recipes: internals/recipes.md

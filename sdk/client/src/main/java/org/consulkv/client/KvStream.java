@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the changes below a prefix (docs/guides/streams.md). After a failure it continues behind
+/// Reads the changes below a prefix (docs/reference/streams.md). After a failure it continues behind
 /// the last complete group.
 ///
 /// Threading: one reader at a time; any thread may disconnect.

@@ -117,11 +117,13 @@ class DocumentationTest {
   }
 
   @Test
-  void everyLogMessageThatAGuideQuotesExists() throws IOException {
+  void everyLogMessageThatAGuideOrItsReferenceQuotesExists() throws IOException {
     List<String> missing = new ArrayList<>();
     for (Path guide :
         Repository.filesUnder(Repository.ROOT.resolve("docs/guides"), ".md").toList()) {
-      String text = Files.readString(guide, UTF_8).replaceAll("\\s+", " ");
+      Path reference = Repository.ROOT.resolve("docs/reference").resolve(guide.getFileName());
+      String details = Files.exists(reference) ? Files.readString(reference, UTF_8) : "";
+      String text = (Files.readString(guide, UTF_8) + details).replaceAll("\\s+", " ");
       LOG_MESSAGE.matcher(text).results().forEach(message -> missing.add(message.group(1)));
     }
     assertThat(missing).isNotEmpty();
