@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the changes below a prefix (docs/reference/streams.md). After a failure it continues behind
-/// the last complete group.
+/// Reads the changes below a prefix (docs/reference/streams.md). After a failure it continues
+/// behind the last complete group.
 ///
 /// Threading: one reader at a time; any thread may disconnect.
 final class KvStream {
