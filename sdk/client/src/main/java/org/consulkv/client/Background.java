@@ -14,6 +14,10 @@ import java.util.function.Function;
 /// Threading: thread-safe; guarded by its own lock, which is not held while tasks run or stop.
 final class Background {
   private static final Duration WATCH_WAIT = Duration.ofSeconds(55);
+
+  /// An agent that hangs is noticed only after the wait.
+  private static final Duration FAILOVER_WATCH_WAIT = Duration.ofSeconds(10);
+
   private static final long MIN_BACKOFF_MILLIS = 100;
   private static final long MAX_BACKOFF_MILLIS = 5000;
 
@@ -50,6 +54,7 @@ final class Background {
       String target,
       Function<Transport.Response, T> parse,
       Consumer<? super T> listener) {
+    Duration wait = transport.hasSeveralAgents() ? FAILOVER_WATCH_WAIT : WATCH_WAIT;
     Transport.Response first = transport.get(target);
     T initial = parse.apply(first);
     listener.accept(initial);
@@ -64,9 +69,7 @@ final class Background {
             long previous = index;
             index = 0; // after a failure, the agent may be a new one with smaller indexes
             Transport.Response response =
-                previous == 0
-                    ? transport.get(target)
-                    : transport.await(target, previous, WATCH_WAIT);
+                previous == 0 ? transport.get(target) : transport.await(target, previous, wait);
             T result = parse.apply(response);
             index = Math.max(1, response.index());
             if (!result.equals(last)) {

@@ -5,14 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A client of one agent. Create one for your application and share it.
+/// A client of one agent, or of several in one datacenter. Create one for your application and
+/// share it.
 ///
-/// Calls block, and throw a [ConsulException] if they fail. They are not retried, because a write
-/// may have been applied. Interrupt the thread to cancel a call.
+/// Calls block, and throw a [ConsulException] if they fail. A write that may have been applied is
+/// never repeated. Interrupt the thread to cancel a call.
 ///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
@@ -29,29 +32,43 @@ public final class ConsulClient implements AutoCloseable {
     return builder(address).build();
   }
 
+  /// Returns a client that fails over between agents, as [#builder(List)] describes.
+  public static ConsulClient of(List<URI> addresses) {
+    return builder(addresses).build();
+  }
+
   /// Returns a builder for a client with a token, TLS settings or another timeout.
   public static Builder builder(URI address) {
-    return new Builder(address);
+    return builder(List.of(address));
+  }
+
+  /// Returns a builder for a client of several agents of one datacenter. It uses the first until
+  /// that fails, and then the next. Reads, watches and locks continue there; a write does only if
+  /// the client could not connect.
+  public static Builder builder(List<URI> addresses) {
+    return new Builder(addresses);
   }
 
   /// Returns a builder with the settings of `CONSUL_HTTP_ADDR`, `CONSUL_HTTP_SSL` and
-  /// `CONSUL_HTTP_TOKEN`. The default is the agent on this machine.
+  /// `CONSUL_HTTP_TOKEN`. Commas separate several addresses. The default is the agent on this
+  /// machine.
   public static Builder builderFromEnvironment() {
     return builderFromEnvironment(System.getenv());
   }
 
   static Builder builderFromEnvironment(Map<String, String> environment) {
-    String address = environment.getOrDefault("CONSUL_HTTP_ADDR", "");
-    if (!address.contains("://")) {
-      address = "http://" + (address.isEmpty() ? "127.0.0.1:8500" : address);
-    }
     String ssl = environment.getOrDefault("CONSUL_HTTP_SSL", "");
-    if (ssl.matches("(?i)1|t|true")) {
-      address = address.replace("http://", "https://");
-    } else if (!ssl.matches("(?i)|0|f|false")) {
+    boolean tls = ssl.matches("(?i)1|t|true");
+    if (!tls && !ssl.matches("(?i)|0|f|false")) {
       throw new IllegalArgumentException("CONSUL_HTTP_SSL must be true or false, not " + ssl);
     }
-    return builder(URI.create(address)).token(environment.getOrDefault("CONSUL_HTTP_TOKEN", ""));
+    String list = environment.getOrDefault("CONSUL_HTTP_ADDR", "");
+    List<URI> addresses = new ArrayList<>();
+    for (String item : (list.isEmpty() ? "127.0.0.1:8500" : list).split(",", -1)) {
+      String address = (item.contains("://") ? "" : "http://") + item.strip();
+      addresses.add(URI.create(tls ? address.replace("http://", "https://") : address));
+    }
+    return builder(addresses).token(environment.getOrDefault("CONSUL_HTTP_TOKEN", ""));
   }
 
   /// Keys, transactions and watches.
@@ -75,7 +92,8 @@ public final class ConsulClient implements AutoCloseable {
     return new ServiceIdentity(transport, background, service);
   }
 
-  /// Calls any endpoint and returns the body of the response.
+  /// Calls any endpoint and returns the body of the response. Paths below `/v1/agent/` go only to
+  /// the first address.
   ///
   /// @param pathAndQuery percent-encoded, such as `/v1/catalog/nodes?stale`
   /// @throws ConsulException unless the status is from 200 to 299
@@ -83,7 +101,8 @@ public final class ConsulClient implements AutoCloseable {
     if (!pathAndQuery.startsWith("/")) {
       throw new IllegalArgumentException("the path must start with a slash");
     }
-    return transport.send(method, pathAndQuery, body.getBytes(UTF_8)).text();
+    Transport agents = pathAndQuery.startsWith("/v1/agent/") ? transport.firstAgent() : transport;
+    return agents.send(method, pathAndQuery, body.getBytes(UTF_8)).text();
   }
 
   /// Stops all watches and elections, releases locks, and deregisters services.
@@ -98,14 +117,22 @@ public final class ConsulClient implements AutoCloseable {
   ///
   /// Threading: confined to one thread.
   public static final class Builder {
-    private final URI address;
+    private final List<URI> addresses;
     private String token = "";
     private String datacenter = "";
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable HttpClient http;
     private Consumer<? super RuntimeException> onError = Builder::log;
 
-    private Builder(URI address) {
+    private Builder(List<URI> addresses) {
+      if (addresses.isEmpty()) {
+        throw new IllegalArgumentException("a client needs at least one address");
+      }
+      this.addresses = List.copyOf(addresses);
+      this.addresses.forEach(Builder::requireValid);
+    }
+
+    private static void requireValid(URI address) {
       if (!String.valueOf(address.getScheme()).matches("https?")
           || address.getHost() == null
           || address.getQuery() != null
@@ -114,7 +141,6 @@ public final class ConsulClient implements AutoCloseable {
         throw new IllegalArgumentException(
             "the address must have the form http://host:port or https://host:port");
       }
-      this.address = address;
     }
 
     /// Sets the secret of the ACL token.
@@ -141,7 +167,8 @@ public final class ConsulClient implements AutoCloseable {
     }
 
     /// Uses your HTTP client, for example with an `SSLContext` or a proxy. It is not closed with
-    /// this client.
+    /// this client. With several addresses, give it a `connectTimeout`, so that a write can skip a
+    /// machine that is down.
     public Builder httpClient(HttpClient http) {
       this.http = http;
       return this;
@@ -157,7 +184,7 @@ public final class ConsulClient implements AutoCloseable {
     /// Creates the client.
     public ConsulClient build() {
       return new ConsulClient(
-          new Transport(address, token, datacenter, timeout, http),
+          new Transport(addresses, token, datacenter, timeout, http),
           new Background(onError, timeout));
     }
 

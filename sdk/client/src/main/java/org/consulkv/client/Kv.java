@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The key-value store. Text is encoded as UTF-8. Keys do not start with a slash.
 ///
@@ -53,8 +54,7 @@ public final class Kv {
   /// Writes a key that is deleted after the TTL. Consul does not support this.
   public void put(String key, String value, Duration ttl) {
     String target = path(key) + "?ttl=" + Transport.format(Transport.requirePositive("ttl", ttl));
-    transport.requireKvExtension("expiring keys");
-    transport.put(target, value.getBytes(UTF_8)).requireOk();
+    transport.requiring("expiring keys").put(target, value.getBytes(UTF_8)).requireOk();
   }
 
   /// Restarts the TTL of a key. Consul does not support this.
@@ -62,8 +62,7 @@ public final class Kv {
   /// @return false if the key does not exist or has no TTL
   public boolean renew(String key) {
     String target = path(key).replaceFirst("/kv/", "/kv-renew/");
-    transport.requireKvExtension("expiring keys");
-    return transport.put(target, Transport.NO_BODY).json().isTrue();
+    return transport.requiring("expiring keys").put(target, Transport.NO_BODY).json().isTrue();
   }
 
   /// Writes a key unless it has changed.
@@ -92,9 +91,8 @@ public final class Kv {
   /// Writes a key together with its checks. Other writes keep them. Consul does not support this.
   public void put(String key, String value, KvBinding binding) {
     requireValid(Transport.requireText("the key", key));
-    transport.requireKvExtension(KvBinding.FEATURE);
-    Object operation = KvOperation.put(key, value).withBinding(binding).json();
-    transport.put("/v1/txn", Json.write(List.of(operation))).requireOk();
+    List<KvOperation> operations = List.of(KvOperation.put(key, value).withBinding(binding));
+    agentsFor(operations).put("/v1/txn", Json.write(encode(operations))).requireOk();
   }
 
   /// Replaces the checks of a key; [KvBinding#NONE] removes them. Consul does not support this.
@@ -102,7 +100,8 @@ public final class Kv {
   /// @return false if the key does not exist
   public boolean bind(String key, KvBinding binding) {
     String target = healthTarget("kv-health", path(key));
-    return transport.put(target, Json.write(binding.json())).json().isTrue();
+    Transport agents = binding.dependsOnAgent() ? withHealth().firstAgent() : withHealth();
+    return agents.put(target, Json.write(binding.json())).json().isTrue();
   }
 
   /// Reports that a key with a [KvBinding#ttl] check is passing. Consul does not support this.
@@ -116,7 +115,7 @@ public final class Kv {
   public boolean heartbeat(String key, KvHealth.Status status, String output) {
     String query = "?status=" + status.text() + "&note=" + Transport.encode(output);
     Transport.Response response =
-        transport.put(healthTarget("kv-heartbeat", path(key)) + query, Transport.NO_BODY);
+        withHealth().put(healthTarget("kv-heartbeat", path(key)) + query, Transport.NO_BODY);
     if (response.status() == 404) {
       return false;
     }
@@ -126,13 +125,13 @@ public final class Kv {
 
   /// Returns the health of a key, if it exists. Consul does not support this.
   public Optional<KvHealth> health(String key) {
-    return transport.get(healthTarget("kv-health", path(key))).list(KvHealth::of).stream()
+    return withHealth().get(healthTarget("kv-health", path(key))).list(KvHealth::of).stream()
         .findFirst();
   }
 
   /// Returns the health of all keys that start with the prefix. Consul does not support this.
   public List<KvHealth> listHealth(String prefix) {
-    return transport
+    return withHealth()
         .get(healthTarget("kv-health", prefixPath(prefix)) + "?recurse")
         .list(KvHealth::of);
   }
@@ -140,11 +139,14 @@ public final class Kv {
   /// Returns a view for reading in which a key exists only while all its checks pass. Consul does
   /// not support this.
   public PassingKeys passing() {
-    return new PassingKeys(transport, background);
+    return new PassingKeys(withHealth(), background);
   }
 
-  private String healthTarget(String endpoint, String path) {
-    transport.requireKvExtension(KvBinding.FEATURE);
+  private Transport withHealth() {
+    return transport.requiring(KvBinding.FEATURE);
+  }
+
+  private static String healthTarget(String endpoint, String path) {
     return path.replaceFirst("/kv/", "/" + endpoint + "/");
   }
 
@@ -155,11 +157,7 @@ public final class Kv {
 
   /// Executes all operations atomically, or none if one of them fails.
   public TxnResult transaction(List<KvOperation> operations) {
-    operations.stream()
-        .flatMap(operation -> operation.extension().stream())
-        .findFirst()
-        .ifPresent(transport::requireKvExtension);
-    return execute(encode(operations), false);
+    return execute(agentsFor(operations), encode(operations), false);
   }
 
   /// Executes one of two lists atomically, depending on whether all conditions hold. Consul does
@@ -168,9 +166,11 @@ public final class Kv {
   /// @param conditions operations whose names start with `check`
   public TxnResult transaction(
       List<KvOperation> conditions, List<KvOperation> then, List<KvOperation> otherwise) {
-    transport.requireKvExtension("transactions with conditions");
+    List<KvOperation> all = Stream.of(conditions, then, otherwise).flatMap(List::stream).toList();
     return execute(
-        Map.of("If", encode(conditions), "Then", encode(then), "Else", encode(otherwise)), true);
+        agentsFor(all).requiring("transactions with conditions"),
+        Map.of("If", encode(conditions), "Then", encode(then), "Else", encode(otherwise)),
+        true);
   }
 
   /// Reports the current entry before it returns, and then each new one from another thread.
@@ -194,12 +194,42 @@ public final class Kv {
     return new KvStream(transport, prefixPath(prefix) + "?recurse").start(background, listener);
   }
 
+  /// Returns the keys of a folder as a record that follows their changes. The component `maxItems`
+  /// gets the key `maxItems`, `max-items` or `max_items`; a record, list or map gets a subfolder. A
+  /// key may be missing only for an `Optional`. Validate the values in the record's constructor:
+  /// after an invalid change, the view keeps its record, and the client's error handler is called.
+  ///
+  /// @throws IllegalArgumentException if the current keys are no valid record, or a component has
+  ///   an unsupported type
+  public <T extends Record> KvView<T> view(String prefix, Class<T> type) {
+    return view(prefix, type, value -> {});
+  }
+
+  /// Like [#view(String, Class)]. Also reports the first record before it returns, and then each
+  /// different one from another thread.
+  public <T extends Record> KvView<T> view(
+      String prefix, Class<T> type, Consumer<? super T> listener) {
+    return new KvView<>(this, prefix, type, listener);
+  }
+
+  private Transport agentsFor(List<KvOperation> operations) {
+    Transport agents =
+        operations.stream().anyMatch(KvOperation::dependsOnAgent)
+            ? transport.firstAgent()
+            : transport;
+    return operations.stream()
+        .flatMap(operation -> operation.extension().stream())
+        .findFirst()
+        .map(agents::requiring)
+        .orElse(agents);
+  }
+
   private static List<Object> encode(List<KvOperation> operations) {
     return operations.stream().map(KvOperation::json).toList();
   }
 
-  private TxnResult execute(Object request, boolean conditional) {
-    Transport.Response response = transport.put("/v1/txn", Json.write(request));
+  private static TxnResult execute(Transport agents, Object request, boolean conditional) {
+    Transport.Response response = agents.put("/v1/txn", Json.write(request));
     boolean rolledBack = response.status() == 409;
     Json json = rolledBack ? Json.parse(response.raw().body()) : response.json();
     return new TxnResult(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The checks that decide the health of a key: existing checks that it names, and at most one of
-/// its own, which belongs to the agent that the client calls. It is immutable.
+/// its own, which the agent at the client's first address runs. It is immutable.
 public final class KvBinding {
   /// No checks. Such a key counts as passing.
   public static final KvBinding NONE = new KvBinding(List.of(), Map.of(), "");
@@ -83,6 +83,12 @@ public final class KvBinding {
   /// Returns this binding with a time: the key is deleted after it was critical for this long.
   public KvBinding deleteAfter(Duration time) {
     return new KvBinding(named, own, format("time", time));
+  }
+
+  /// True if another agent would probe from, or name a check of, another machine.
+  boolean dependsOnAgent() {
+    boolean probes = !own.isEmpty() && !own.containsKey("TTL");
+    return probes || named.stream().anyMatch(check -> "".equals(check.get("Node")));
   }
 
   Map<String, Object> json() {

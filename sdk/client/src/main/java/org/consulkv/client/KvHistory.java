@@ -49,8 +49,7 @@ public final class KvHistory {
   }
 
   private Transport.Response read(String target) {
-    transport.requireKvExtension("the history of keys");
-    return transport.get(target);
+    return transport.requiring("the history of keys").get(target);
   }
 
   private static Change change(Json json) {

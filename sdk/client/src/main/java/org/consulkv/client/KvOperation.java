@@ -11,14 +11,16 @@ import java.util.Optional;
 public final class KvOperation {
   private final String verb;
   private final Map<String, Object> fields;
+  private final boolean dependsOnAgent;
 
-  private KvOperation(String verb, Map<String, Object> fields) {
+  private KvOperation(String verb, Map<String, Object> fields, boolean dependsOnAgent) {
     this.verb = verb;
     this.fields = fields;
+    this.dependsOnAgent = dependsOnAgent;
   }
 
   private static KvOperation of(String verb, String key) {
-    return new KvOperation(verb, Map.of("Verb", verb, "Key", key));
+    return new KvOperation(verb, Map.of("Verb", verb, "Key", key), false);
   }
 
   /// Reads a key; fails if it does not exist.
@@ -43,7 +45,7 @@ public final class KvOperation {
 
   /// Replaces the checks of a key; fails if it does not exist. Consul does not support this.
   public static KvOperation bind(String key, KvBinding binding) {
-    return of("bind", key).with("Binding", binding.json());
+    return of("bind", key).boundTo(binding);
   }
 
   /// Deletes a key if it exists.
@@ -93,7 +95,7 @@ public final class KvOperation {
   /// Returns this `put` with checks that replace those of the key. Consul does not support this.
   public KvOperation withBinding(KvBinding binding) {
     requirePut();
-    return with("Binding", binding.json());
+    return boundTo(binding);
   }
 
   Object json() {
@@ -111,6 +113,14 @@ public final class KvOperation {
     return verb.equals("check-lock") ? Optional.of("checks of fencing numbers") : Optional.empty();
   }
 
+  boolean dependsOnAgent() {
+    return dependsOnAgent;
+  }
+
+  private KvOperation boundTo(KvBinding binding) {
+    return new KvOperation(verb, with("Binding", binding.json()).fields, binding.dependsOnAgent());
+  }
+
   private void requirePut() {
     if (!verb.equals("set")) {
       throw new IllegalStateException("only a put has flags, a TTL and checks");
@@ -120,6 +130,6 @@ public final class KvOperation {
   private KvOperation with(String name, Object value) {
     Map<String, Object> changed = new HashMap<>(fields);
     changed.put(name, value);
-    return new KvOperation(verb, changed);
+    return new KvOperation(verb, changed, dependsOnAgent);
   }
 }

@@ -20,15 +20,19 @@ import org.jspecify.annotations.Nullable;
 final class KvStream {
   private static final String NDJSON = "application/x-ndjson";
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+  private static final Duration FAILOVER_HEARTBEAT = Duration.ofSeconds(5);
 
   private final Transport transport;
   private final String target;
+  private final Duration heartbeat;
+  private Failover.@Nullable Attempt source;
   private volatile @Nullable ResponseLines connection;
   private String lastId = "";
 
   KvStream(Transport transport, String target) {
     this.transport = transport;
     this.target = target;
+    this.heartbeat = transport.hasSeveralAgents() ? FAILOVER_HEARTBEAT : HEARTBEAT;
   }
 
   /// Reports the current state, and continues in the background.
@@ -52,8 +56,12 @@ final class KvStream {
   private KvChanges next() {
     try {
       ResponseLines lines = connection;
-      return read(lines == null ? connect() : lines);
+      return read(lines == null ? transport.call(transport.timeout(), this::connect) : lines);
     } catch (RuntimeException e) {
+      if (source != null && e instanceof ConsulException failure) {
+        source.failed(failure);
+      }
+      source = null;
       disconnect();
       throw e;
     }
@@ -67,14 +75,16 @@ final class KvStream {
     }
   }
 
-  private ResponseLines connect() {
+  private ResponseLines connect(Failover.Attempt attempt) {
+    disconnect();
     HttpRequest.Builder request =
-        transport.request(target + "&wait=" + Transport.format(HEARTBEAT)).header("Accept", NDJSON);
+        transport
+            .request(attempt.address(), target + "&wait=" + Transport.format(heartbeat))
+            .header("Accept", NDJSON);
     if (!lastId.isEmpty()) {
       request.header("Last-Event-ID", lastId);
     }
-    var response =
-        transport.exchange(request.build(), BodyHandlers.ofPublisher(), transport.timeout());
+    var response = transport.exchange(request.build(), BodyHandlers.ofPublisher(), attempt.share());
     ResponseLines lines = new ResponseLines();
     connection = lines;
     response.body().subscribe(lines);
@@ -82,11 +92,12 @@ final class KvStream {
       throw new ConsulException(
           response.statusCode(),
           Transport.describe(response.request()),
-          new String(lines.next(transport.timeout()), UTF_8));
+          new String(lines.next(attempt.share()), UTF_8));
     }
     if (!response.headers().firstValue("Content-Type").orElse("").startsWith(NDJSON)) {
       throw ConsulException.unsupported("streams");
     }
+    source = attempt;
     return lines;
   }
 
@@ -95,7 +106,7 @@ final class KvStream {
     Set<String> deleted = new LinkedHashSet<>();
     boolean reset = false;
     while (true) {
-      byte[] line = lines.next(HEARTBEAT.multipliedBy(3));
+      byte[] line = lines.next(heartbeat.multipliedBy(3));
       if (lines.hasEnded()) {
         throw new ConsulException(
             ConsulException.Kind.CONNECTION_LOST, "the agent closed the stream", null);

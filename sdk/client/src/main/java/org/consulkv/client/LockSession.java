@@ -67,9 +67,11 @@ final class LockSession {
   }
 
   /// A failed node ends its sessions before their TTL, and the holder may not notice that. That is
-  /// safe only if the lock delay covers the rest of the TTL.
+  /// safe only if the lock delay covers the rest of the TTL. With several agents, the lock must
+  /// outlive the one that created the session.
   private List<String> nodeChecks() {
-    return settings.lockDelay().compareTo(settings.ttl()) >= 0 ? List.of("serfHealth") : List.of();
+    boolean covered = settings.lockDelay().compareTo(settings.ttl()) >= 0;
+    return covered && !transport.hasSeveralAgents() ? List.of("serfHealth") : List.of();
   }
 
   void acquire() {
@@ -100,18 +102,29 @@ final class LockSession {
 
   /// Releases the lock first, because destroying its session would start the lock delay.
   void end() {
-    if (!id.isEmpty()) {
-      Transport.Response released =
-          transport.put(path + FLAGS + "&release=" + id, settings.value().getBytes(UTF_8));
-      transport.put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
-      released.requireOk();
+    if (id.isEmpty()) {
+      return;
     }
+    try {
+      transport.put(path + FLAGS + "&release=" + id, settings.value().getBytes(UTF_8)).requireOk();
+    } catch (ConsulException e) {
+      // A single agent that has not answered would only delay the caller again.
+      if (e.status() != 0 || transport.hasSeveralAgents()) {
+        destroy();
+      }
+      throw e;
+    }
+    destroy();
+  }
+
+  private void destroy() {
+    transport.put("/v1/session/destroy/" + id, Transport.NO_BODY).requireOk();
   }
 
   private boolean renew(Duration timeout) {
     long sent = System.nanoTime();
     Transport.Response response =
-        transport.send("PUT", "/v1/session/renew/" + id, Transport.NO_BODY, timeout);
+        transport.sendRepeatable("PUT", "/v1/session/renew/" + id, Transport.NO_BODY, timeout);
     if (response.status() == 404) {
       return false;
     }

@@ -18,6 +18,7 @@ public final class PassingKeys {
   private final Transport transport;
   private final Background background;
 
+  /// The transport must require the extension, because Consul would return all keys.
   PassingKeys(Transport transport, Background background) {
     this.transport = transport;
     this.background = background;
@@ -72,13 +73,11 @@ public final class PassingKeys {
     return Optional.of(ServiceInstance.of(prefix, host, port).withId(entry.key()));
   }
 
-  private String tree(String prefix) {
+  private static String tree(String prefix) {
     return passing(Kv.prefixPath(prefix)) + "&recurse";
   }
 
-  /// Consul would ignore the parameter and return all keys.
-  private String passing(String path) {
-    transport.requireKvExtension(KvBinding.FEATURE);
+  private static String passing(String path) {
     return path + "?passing";
   }
 }

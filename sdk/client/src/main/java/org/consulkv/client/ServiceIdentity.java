@@ -89,7 +89,7 @@ public final class ServiceIdentity implements AutoCloseable {
     try {
       Json decision =
           transport
-              .send(
+              .sendRepeatable(
                   "POST",
                   "/v1/agent/connect/authorize",
                   Json.write(
@@ -99,7 +99,8 @@ public final class ServiceIdentity implements AutoCloseable {
                           "ClientCertURI",
                           peer.uri(),
                           "ClientCertSerial",
-                          serial)))
+                          serial)),
+                  transport.timeout())
               .json();
       if (!decision.get("Authorized").isTrue()) {
         throw new CertificateException(

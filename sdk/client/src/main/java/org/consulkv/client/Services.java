@@ -32,34 +32,34 @@ public final class Services {
   }
 
   /// Registers an instance and sends three heartbeats per TTL. If the agent loses the instance, it
-  /// is registered again. The agent removes an instance that was critical for ten minutes. Closing
-  /// the result deregisters it.
+  /// is registered again; if the agent fails, an instance with a host moves to the next one. The
+  /// agent removes an instance that was critical for ten minutes. Closing the result deregisters
+  /// it.
   ///
   /// @param healthy called for each heartbeat; if it throws, none is sent
   public Subscription register(ServiceInstance instance, Duration ttl, BooleanSupplier healthy) {
     Duration interval = Transport.requirePositive("ttl", ttl).dividedBy(3);
     String id = Transport.encode(Transport.requireText("the id", instance.id()));
-    define(instance, ttl, status(healthy));
+    // An instance without a host has the address of its agent.
+    Transport agents = instance.host().isEmpty() ? transport.firstAgent() : transport.independent();
+    String initial = status(healthy);
+    agents.onOneAgent(agent -> define(agent, instance, ttl, initial));
     return background.repeat(
         "heartbeat",
         task -> {
           task.pause(interval);
           task.deliver(() -> {
             String status = status(healthy);
-            Transport.Response response =
-                transport.put(
-                    "/v1/agent/check/update/service:" + id, Json.write(Map.of("Status", status)));
-            // The status for an unknown check depends on the version of Consul.
-            if (response.status() == 404 || response.status() == 500) {
-              define(instance, ttl, status);
-            } else {
-              response.requireOk();
-            }
+            agents.onOneAgent(agent -> {
+              if (!heartbeat(agent, id, status)) {
+                define(agent, instance, ttl, status);
+              }
+            });
           });
         },
         () -> {
           Transport.Response response =
-              transport.put("/v1/agent/service/deregister/" + id, Transport.NO_BODY);
+              agents.currentAgent().put("/v1/agent/service/deregister/" + id, Transport.NO_BODY);
           if (response.status() != 404) {
             response.requireOk();
           }
@@ -83,7 +83,24 @@ public final class Services {
     return new LoadBalancer(listener -> watch(service, listener, tags));
   }
 
-  private void define(ServiceInstance instance, Duration ttl, String status) {
+  /// Returns false if the agent does not know the instance.
+  private static boolean heartbeat(Transport agent, String id, String status) {
+    try {
+      agent
+          .put("/v1/agent/check/update/service:" + id, Json.write(Map.of("Status", status)))
+          .requireOk();
+      return true;
+    } catch (ConsulException e) {
+      // The status for an unknown check depends on the version of Consul.
+      if (e.status() == 404 || e.status() == 500) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static void define(
+      Transport agent, ServiceInstance instance, Duration ttl, String status) {
     Map<String, String> check =
         Map.of(
             "TTL",
@@ -116,7 +133,7 @@ public final class Services {
     if (!instance.region().isEmpty() || !instance.zone().isEmpty()) {
       service.put("Locality", Map.of("Region", instance.region(), "Zone", instance.zone()));
     }
-    transport.put("/v1/agent/service/register", Json.write(service)).requireOk();
+    agent.put("/v1/agent/service/register", Json.write(service)).requireOk();
   }
 
   private static List<Map<String, Object>> namedPorts(ServiceInstance instance) {

@@ -21,36 +21,77 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.client.ConsulException.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to the agent.
+/// Sends requests to the agents. Its variants, such as [#firstAgent], share its connections and are
+/// closed with it.
 ///
 /// Threading: thread-safe.
 final class Transport implements AutoCloseable {
   static final byte[] NO_BODY = {};
 
-  private final String address;
+  private final Failover failover;
+
+  /// The extension of consul-kv that the requests need; empty for none.
+  private final String extension;
+
   private final String token;
   private final String datacenter;
   private final Duration timeout;
   private final HttpClient http;
   private final boolean ownsHttp;
-  private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
+  private final Set<Runnable> cancellations;
+  private final AtomicBoolean closed;
 
   Transport(
-      URI address, String token, String datacenter, Duration timeout, @Nullable HttpClient http) {
-    this.address = address.toString().replaceFirst("/$", "");
+      List<URI> addresses,
+      String token,
+      String datacenter,
+      Duration timeout,
+      @Nullable HttpClient http) {
+    this.failover =
+        new Failover(
+            addresses.stream()
+                .map(address -> address.toString().replaceFirst("/$", ""))
+                .distinct()
+                .toList());
+    this.extension = "";
     this.token = token;
     this.datacenter = datacenter;
     this.timeout = timeout;
     this.ownsHttp = http == null;
-    this.http = http == null ? HttpClient.newHttpClient() : http;
+    this.http = http == null ? newHttpClient(timeout, failover.addresses().size()) : http;
+    this.cancellations = ConcurrentHashMap.newKeySet();
+    this.closed = new AtomicBoolean();
   }
 
-  /// A response with any status. The methods that read its body throw if it is an error.
+  private Transport(Transport base, Failover failover, String extension, Duration timeout) {
+    this.failover = failover;
+    this.extension = extension;
+    this.token = base.token;
+    this.datacenter = base.datacenter;
+    this.timeout = timeout;
+    this.ownsHttp = false;
+    this.http = base.http;
+    this.cancellations = base.cancellations;
+    this.closed = base.closed;
+  }
+
+  /// Only a timeout of connecting proves that a write has not reached a machine that is down.
+  private static HttpClient newHttpClient(Duration timeout, int agents) {
+    HttpClient.Builder http = HttpClient.newBuilder();
+    if (agents > 1) {
+      http.connectTimeout(
+          Duration.ofNanos(Math.max(1, TimeUnit.NANOSECONDS.convert(timeout) / agents)));
+    }
+    return http.build();
+  }
+
+  /// A response with a status below 500. The methods that read its body throw if it is an error.
   record Response(HttpResponse<byte[]> raw) {
     int status() {
       return raw.statusCode();
@@ -94,6 +135,45 @@ final class Transport implements AutoCloseable {
     return timeout;
   }
 
+  boolean hasSeveralAgents() {
+    return failover.addresses().size() > 1;
+  }
+
+  /// Returns a variant that sends requests only to agents of consul-kv.
+  Transport requiring(String feature) {
+    return new Transport(this, failover, feature, timeout);
+  }
+
+  /// Returns a variant without failover, for requests that would mean something else to another
+  /// agent.
+  Transport firstAgent() {
+    return with(failover.addresses().subList(0, 1), timeout);
+  }
+
+  Transport currentAgent() {
+    return with(List.of(failover.current()), timeout);
+  }
+
+  /// Returns a variant that changes its agent only if its own requests fail.
+  Transport independent() {
+    return with(failover.addresses(), timeout);
+  }
+
+  private Transport with(List<String> addresses, Duration limit) {
+    return new Transport(this, new Failover(addresses), extension, limit);
+  }
+
+  /// Runs requests that change the local state of one agent, and starts again with the next agent
+  /// if it fails.
+  void onOneAgent(Consumer<Transport> requests) {
+    failover.call(
+        timeout,
+        attempt -> {
+          requests.accept(with(List.of(attempt.address()), attempt.share()));
+          return true;
+        });
+  }
+
   Response get(String target) {
     return send("GET", target, NO_BODY);
   }
@@ -102,34 +182,70 @@ final class Transport implements AutoCloseable {
     return send("PUT", target, body);
   }
 
+  /// Any request except a `GET` counts as a write, and reaches at most one agent.
   Response send(String method, String target, byte[] body) {
-    return send(method, target, body, timeout);
+    return method.equals("GET")
+        ? sendRepeatable(method, target, body, timeout)
+        : call(
+            timeout,
+            attempt -> sendTo(attempt.address(), method, target, body, attempt.beginWrite()));
   }
 
-  Response send(String method, String target, byte[] body, Duration limit) {
-    return new Response(
-        exchange(
-            request(target).method(method, BodyPublishers.ofByteArray(body)).build(),
-            BodyHandlers.ofByteArray(),
-            limit));
+  /// Sends a request that changes no data, so that several agents may receive it.
+  Response sendRepeatable(String method, String target, byte[] body, Duration limit) {
+    return call(limit, attempt -> sendTo(attempt.address(), method, target, body, attempt.share()));
   }
 
-  /// Sends a blocking query. The agent adds up to a sixteenth to the wait.
+  <T> T call(Duration limit, Function<Failover.Attempt, T> action) {
+    return failover.call(
+        limit,
+        attempt -> {
+          if (!extension.isEmpty()) {
+            requireExtension(attempt);
+          }
+          return action.apply(attempt);
+        });
+  }
+
+  private Response sendTo(
+      String address, String method, String target, byte[] body, Duration limit) {
+    HttpRequest request =
+        request(address, target).method(method, BodyPublishers.ofByteArray(body)).build();
+    Response response = new Response(exchange(request, BodyHandlers.ofByteArray(), limit));
+    if (response.status() >= 500) {
+      response.requireOk();
+    }
+    return response;
+  }
+
+  /// Sends a blocking query. If its agent fails, the next one answers without waiting.
   Response await(String target, long index, Duration wait) {
-    return await(target, index, wait, wait.plus(wait.dividedBy(16)).plus(timeout));
+    return await(target, index, wait, withJitter(wait).plus(timeout));
   }
 
   Response await(String target, long index, Duration wait, Duration limit) {
-    return send(
-        "GET",
-        withQuery(target, "index=" + Math.max(1, index) + "&wait=" + format(wait)),
-        NO_BODY,
-        limit);
+    String blocking = withQuery(target, "index=" + Math.max(1, index) + "&wait=" + format(wait));
+    return call(
+        limit,
+        attempt ->
+            attempt.isFirst()
+                ? sendTo(
+                    attempt.address(),
+                    "GET",
+                    blocking,
+                    NO_BODY,
+                    attempt.shareAfter(withJitter(wait)))
+                : sendTo(attempt.address(), "GET", target, NO_BODY, attempt.share()));
+  }
+
+  /// The agent adds up to a sixteenth to the wait.
+  private static Duration withJitter(Duration wait) {
+    return wait.plus(wait.dividedBy(16));
   }
 
   /// Uses HTTP/1.1, also with the caller's own client: a request that times out then closes its
   /// connection. With HTTP/2, the retry would use the same connection, which may be dead.
-  HttpRequest.Builder request(String target) {
+  HttpRequest.Builder request(String address, String target) {
     boolean local = datacenter.isEmpty() || target.startsWith("/v1/agent/");
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
@@ -159,6 +275,7 @@ final class Transport implements AutoCloseable {
     } catch (ExecutionException | CancellationException e) {
       requireOpen();
       Throwable cause = e.getCause();
+      String address = request.uri().getScheme() + "://" + request.uri().getRawAuthority();
       throw cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
           ? new ConsulException(Kind.UNREACHABLE, "cannot connect to " + address, cause)
           : new ConsulException(
@@ -174,10 +291,11 @@ final class Transport implements AutoCloseable {
   /// Consul ignores parameters that it does not know, so this asks first: consul-kv refuses the
   /// method of this request, Consul its path. The answer is not cached, because a migration can put
   /// Consul at the same address.
-  void requireKvExtension(String feature) {
-    Response probe = get("/v1/kv-renew/probe");
+  private void requireExtension(Failover.Attempt attempt) {
+    Response probe =
+        sendTo(attempt.address(), "GET", "/v1/kv-renew/probe", NO_BODY, attempt.share());
     if (probe.status() == 404 || probe.status() < 400) {
-      throw ConsulException.unsupported(feature);
+      throw ConsulException.unsupported(extension);
     }
     if (probe.status() != 405) {
       probe.requireOk();
@@ -185,14 +303,14 @@ final class Transport implements AutoCloseable {
   }
 
   private void requireOpen() {
-    if (closed) {
+    if (closed.get()) {
       throw new IllegalStateException("the client is closed");
     }
   }
 
   @Override
   public void close() {
-    closed = true;
+    closed.set(true);
     cancellations.forEach(Runnable::run);
     // Before Java 21, only the garbage collector stops an HTTP client.
     if (ownsHttp && Runtime.version().feature() >= 21) {

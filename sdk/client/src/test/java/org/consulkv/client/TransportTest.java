@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TransportTest {
@@ -17,8 +18,9 @@ class TransportTest {
   void usesHttp1WithAClientThatPrefersHttp2() {
     URI address = URI.create("https://localhost");
     try (var transport =
-        new Transport(address, "", "", Duration.ofSeconds(1), HttpClient.newHttpClient())) {
-      assertThat(transport.request("/v1/kv/a").build().version())
+        new Transport(
+            List.of(address), "", "", Duration.ofSeconds(1), HttpClient.newHttpClient())) {
+      assertThat(transport.request(address.toString(), "/v1/kv/a").build().version())
           .contains(HttpClient.Version.HTTP_1_1);
     }
   }

@@ -1,0 +1,210 @@
+package org.consulkv.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.consulkv.client.ConsulException.Kind;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class FailoverTest {
+  private static final String KEY = "[{'Key':'a','Session':'s','ModifyIndex':7}]";
+
+  private final ScriptedAgent first = new ScriptedAgent();
+  private final ScriptedAgent second = new ScriptedAgent();
+  private final ConsulClient.Builder builder =
+      ConsulClient.builderFromEnvironment(
+              Map.of("CONSUL_HTTP_ADDR", first.address() + ", http://" + second.address()))
+          .onError(error -> {});
+  private final ConsulClient client = builder.build();
+
+  FailoverTest() throws IOException {}
+
+  @AfterEach
+  void stop() {
+    first.stop();
+    second.stop();
+    client.close();
+  }
+
+  @Test
+  void aWriteSkipsAnAgentThatIsDown() {
+    first.stop();
+    second.answer(200, "true");
+    client.kv().put("a", "1");
+    assertThat(second.requests).containsExactly("PUT /v1/kv/a 1");
+  }
+
+  @Test
+  void aWriteOfUnknownOutcomeFailsAndTheNextCallUsesAnotherAgent() {
+    first.responses.add(HttpExchange::close);
+    second.answer(500, "leadership lost");
+    assertFails(Kind.CONNECTION_LOST, () -> client.kv().put("a", "1"));
+    assertFails(Kind.SERVER_ERROR, () -> client.kv().put("a", "2"));
+    assertThat(first.requests).containsExactly("PUT /v1/kv/a 1");
+    assertThat(second.requests).containsExactly("PUT /v1/kv/a 2");
+  }
+
+  @Test
+  void aReadLeavesAnAgentThatHangsWithinItsTimeout() {
+    second.answer(200, KEY);
+    try (ConsulClient impatient = builder.timeout(Duration.ofSeconds(6)).build()) {
+      assertThat(impatient.kv().get("a")).isPresent();
+    }
+  }
+
+  @Test
+  void staysWithTheAgentThatAnswersEvenIfItDenies() {
+    first.answer(500, "No cluster leader");
+    second.answer(200, KEY).answer(403, "denied");
+    assertThat(client.kv().get("a")).isPresent();
+    assertFails(Kind.DENIED, () -> client.kv().get("a"));
+    assertThat(first.requests).hasSize(1);
+  }
+
+  @Test
+  void reportsTheFailureOfEveryAgent() {
+    first.stop();
+    second.answer(500, "No cluster leader");
+    assertThatThrownBy(() -> client.kv().get("a"))
+        .hasMessageContaining("No cluster leader")
+        .hasStackTraceContaining("cannot connect to http://" + first.address());
+  }
+
+  @Test
+  void callsThatMeanOneMachineDoNotFailOver() {
+    first.stop();
+    KvBinding probe = KvBinding.tcp("127.0.0.1:80", Duration.ofSeconds(1));
+    for (Runnable call :
+        List.<Runnable>of(
+            () -> client.request("PUT", "/v1/agent/leave", ""),
+            () -> client.services().register(ServiceInstance.of("web", "", 80)),
+            () -> client.kv().put("a", "1", probe),
+            () -> client.kv().bind("a", KvBinding.check("disk")),
+            () ->
+                client
+                    .kv()
+                    .transaction(List.of(), List.of(), List.of(KvOperation.bind("a", probe))))) {
+      assertFails(Kind.UNREACHABLE, call);
+    }
+    assertThat(second.requests).isEmpty();
+  }
+
+  @Test
+  void anExtensionDoesNotFailOverToConsul() {
+    first.answer(405, "").answer(500, "No cluster leader");
+    second.answer(404, "");
+    assertFails(Kind.SERVER_ERROR, () -> client.kv().passing().list("a"));
+    assertThat(second.requests).containsExactly("GET /v1/kv-renew/probe");
+  }
+
+  @Test
+  void aWatchContinuesWithAReadThatDoesNotWait() throws InterruptedException {
+    first.answer(200, KEY).answer(503, "stopping");
+    second.answer(200, "[]");
+    BlockingQueue<Boolean> exists = new LinkedBlockingQueue<>();
+    client.kv().watch("a", entry -> exists.add(entry.isPresent()));
+    assertThat(List.of(exists.take(), exists.take())).containsExactly(true, false);
+    assertThat(second.requests.take()).isEqualTo("GET /v1/kv/a");
+  }
+
+  @Test
+  void aStreamResumesAtTheNextAgent() throws InterruptedException {
+    first.answer(200, "{'Type':'sync','ID':'7-abc'}\n{'Type':'error','Status':500}\n");
+    client.kv().stream("", changes -> {});
+    assertThat(second.requests.take()).endsWith("7-abc");
+    assertThat(first.requests).hasSize(1);
+  }
+
+  @Test
+  void aLockIsRenewedAtTheNextAgentAndIgnoresTheHealthOfTheFirst() throws InterruptedException {
+    first.answer(200, "{'ID':'s'}").answer(200, "true").answer(200, KEY);
+    first.responses.add(HttpExchange::close);
+    second.answer(200, "[]");
+    FencedLock lock = client.locks().acquire("a");
+    assertThat(first.requests.take()).contains("\"NodeChecks\":[]");
+    assertThat(second.requests.take()).isEqualTo("PUT /v1/session/renew/s");
+    assertThat(lock.isHeld()).isTrue();
+  }
+
+  @Test
+  void aServiceMovesAndIsDeregisteredWhereItIs() throws InterruptedException {
+    first.answer(200, "").answer(503, "stopping");
+    second.answer(404, "").answer(200, "");
+    second.responses.add(exchange -> {}); // hangs
+    second.answer(200, "");
+    Subscription web =
+        client
+            .services()
+            .register(ServiceInstance.of("web", "10.0.0.7", 80), Duration.ofMillis(30), () -> true);
+    assertThat(second.requests.take()).contains("/check/update/");
+    assertThat(second.requests.take()).contains("/service/register");
+    assertThat(second.requests.take()).contains("/check/update/");
+    web.close();
+    assertThat(second.requests.take()).contains("/service/deregister/");
+  }
+
+  private static void assertFails(Kind kind, Runnable call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(ConsulException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+  }
+
+  /// Hangs when it has no responses left.
+  private static final class ScriptedAgent {
+    final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
+    final BlockingQueue<HttpHandler> responses = new LinkedBlockingQueue<>();
+    private final HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+    ScriptedAgent() throws IOException {
+      server.createContext("/", this::handle);
+      server.start();
+    }
+
+    String address() {
+      return "localhost:" + server.getAddress().getPort();
+    }
+
+    void stop() {
+      server.stop(0);
+    }
+
+    ScriptedAgent answer(int status, String body) {
+      responses.add(exchange -> {
+        try (exchange) {
+          exchange.getResponseHeaders().add("Content-Type", "application/x-ndjson");
+          exchange.getResponseHeaders().add("X-Consul-Index", "7");
+          exchange.sendResponseHeaders(status, 0);
+          exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
+        }
+      });
+      return this;
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+      String lastId = exchange.getRequestHeaders().getFirst("Last-Event-ID");
+      String rest =
+          lastId == null ? new String(exchange.getRequestBody().readAllBytes(), UTF_8) : lastId;
+      requests.add(
+          (exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + rest).strip());
+      HttpHandler response = responses.poll();
+      if (response != null) {
+        response.handle(exchange);
+      }
+    }
+  }
+}
