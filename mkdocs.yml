@@ -61,6 +61,7 @@ nav:
       - Migration: guides/migration.md
   - Reference:
       - Commands: reference/commands.md
+      - Errors of commands: reference/command-errors.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - What stays compatible: reference/stability.md

@@ -5,7 +5,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.base.text.Choices;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ExitCode;
@@ -109,7 +108,7 @@ public final class Cli {
 
   private static String unknownCommand(String group, String word) {
     String error = "Error: unknown command \"" + word + "\"";
-    return Choices.nearest(word, CommandTable.subcommands(group))
+    return CommandSuggestions.nearest(word, CommandTable.subcommands(group))
         .map(nearest -> error + "; did you mean \"" + nearest + "\"?")
         .orElse(error);
   }

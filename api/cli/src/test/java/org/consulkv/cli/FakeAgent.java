@@ -18,6 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 ///
 /// Threading: one thread for each connection. The requests may be read after the command has ended.
 public final class FakeAgent implements AutoCloseable {
+  private static final String ANY = "*";
+
   private final ServerSocket listener;
   private final Thread server;
   private final Map<String, List<byte[]>> answers = new ConcurrentHashMap<>();
@@ -46,6 +48,11 @@ public final class FakeAgent implements AutoCloseable {
     }
     answer.append("Content-Length: ").append(body.getBytes(StandardCharsets.UTF_8).length);
     return onBytes(request, answer.append("\r\n\r\n").append(body).toString());
+  }
+
+  /// Prepares the response to all other requests, which is 404 by default.
+  public FakeAgent otherwise(int status, String body) {
+    return on(ANY, status, body);
   }
 
   /// Prepares the exact bytes of a response, after which the connection is closed.
@@ -94,7 +101,7 @@ public final class FakeAgent implements AutoCloseable {
   }
 
   private byte[] next(String request) {
-    List<byte[]> prepared = answers.get(request);
+    List<byte[]> prepared = answers.get(answers.containsKey(request) ? request : ANY);
     if (prepared == null) {
       return "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8);
     }

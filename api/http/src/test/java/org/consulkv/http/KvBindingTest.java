@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.ports.Bytes;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.kv.Binding;
@@ -175,6 +176,23 @@ class KvBindingTest {
   }
 
   @Test
+  void refusesAnUnusableTargetInJson() {
+    String binding = "{'Check':{'TCP':'localhost'}}";
+    assertThat(put("/v1/kv-health/k", binding).text()).contains("must be HOST:PORT");
+    assertThat(put("/v1/txn", "[{'KV':{'Verb':'set','Key':'k','Binding':" + binding + "}}]").text())
+        .contains("must be HOST:PORT");
+  }
+
+  @Test
+  void loadsAStoredCheckWithAnUnusableTarget() {
+    Bytes definition = Bytes.utf8("{\"TCP\":\"localhost\",\"Interval\":\"10s\"}");
+    var stored =
+        new Binding.OwnCheck(
+            "n", "tcp", "localhost", definition, Duration.ZERO, "critical", Duration.ZERO);
+    assertThat(OwnChecks.definition(stored).tcp()).isEqualTo("localhost");
+  }
+
+  @Test
   void doesNotBindAMissingKey() {
     assertThat(put("/v1/kv-health/none?check=a", "").text().strip()).isEqualTo("false");
     assertThat(put("/v1/txn", "[{'KV':{'Verb':'bind','Key':'none','Binding':{}}}]").text())
@@ -189,6 +207,13 @@ class KvBindingTest {
         "check=a%00b",
         "check=n%0A/a",
         "http=",
+        "http=localhost:8080",
+        "http=ftp://h",
+        "http=http://",
+        "tcp=localhost",
+        "tcp=h:0",
+        "tcp=http://h:1",
+        "grpc=h/service",
         "http=http://h&tcp=h:1",
         "tcp=h:1&tcp=h:2",
         "interval=5s",

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP client for one agent. Opens a connection for each request.
@@ -99,7 +101,45 @@ public final class Client {
   public static final class Usage {
     private final Set<String> sent = ConcurrentHashMap.newKeySet();
     private final Set<String> applied = ConcurrentHashMap.newKeySet();
+    private final AtomicLong reads = new AtomicLong();
+    private final AtomicLong anonymousEmptyReads = new AtomicLong();
     private volatile boolean any;
+    private volatile boolean written;
+    private volatile boolean filtered;
+    private volatile Consumer<RequestFailure> failureListener = _ -> {};
+
+    /// Sets the listener that learns of each failure before its [ClientError] is thrown.
+    public void onFailure(Consumer<RequestFailure> listener) {
+      failureListener = listener;
+    }
+
+    ClientError failed(RequestFailure failure) {
+      failureListener.accept(failure);
+      return new ClientError(failure.message());
+    }
+
+    void addWrite() {
+      written = true;
+    }
+
+    void addRead(Response response) {
+      reads.incrementAndGet();
+      if (response.header("X-Consul-Results-Filtered-By-Acls").equals("true")) {
+        filtered = true;
+      }
+    }
+
+    void addAnonymousEmptyRead() {
+      anonymousEmptyReads.incrementAndGet();
+    }
+
+    /// Whether all requests were reads, and access control has removed results. An agent reports
+    /// that only to callers with a token. For others, it is assumed if the agent denies by default
+    /// and all lists were empty.
+    public boolean hasHiddenResults() {
+      return !written
+          && (filtered || (reads.get() > 0 && anonymousEmptyReads.get() == reads.get()));
+    }
 
     /// @param parameters as `name=value`
     void add(List<String> parameters, Response response) {

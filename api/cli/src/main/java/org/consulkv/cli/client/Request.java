@@ -100,7 +100,7 @@ public final class Request {
       Response response = sendTo(at);
       int status = response.status();
       if (!Redirect.isRedirect(status) || response.header("Location").isEmpty()) {
-        usage.add(params, response);
+        recordUse(response);
         return verified(response, at);
       }
       Redirect next;
@@ -183,10 +183,35 @@ public final class Request {
           Connection.open(
               config, server, named ? config.tlsServerName() : server.host(), proxy, timeout);
       write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection.out());
-      return Response.read(connection);
+      return Response.read(connection, this);
     } catch (IOException e) {
       close(connection);
-      throw new ClientError(describe() + ": " + NetError.describe(e, server));
+      String reason = NetError.describe(e, server);
+      throw failed(RequestFailure.NO_RESPONSE, reason, describe() + ": " + reason);
+    }
+  }
+
+  ClientError failed(int status, String reason, String message) {
+    String address = target.unix() ? target.host() : target.hostPort().toString();
+    return usage.failed(new RequestFailure(address, target.tls(), path, status, reason, message));
+  }
+
+  private void recordUse(Response response) {
+    usage.add(params, response);
+    if (!method.equals("GET")) {
+      usage.addWrite();
+    } else if (!path.equals("/v1/agent/self")) { // which commands read to prepare their query
+      usage.addRead(response);
+      if (response.status() == 404 && (params.contains("recurse=") || params.contains("keys="))) {
+        recordEmpty(response);
+      }
+    }
+  }
+
+  /// Records that the response has no results.
+  void recordEmpty(Response response) {
+    if (config.token().isEmpty() && response.header("X-Consul-Default-Acl-Policy").equals("deny")) {
+      usage.addAnonymousEmptyRead();
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.cli.json.JsonError;
+import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class Response implements AutoCloseable {
   private static final int MAX_HEADERS = 256;
   private static final int MEMORY_BYTES = 1 << 20;
 
+  private final Request request;
   private final Connection connection;
   private final int status;
   private final List<String> headers;
@@ -33,14 +35,16 @@ public final class Response implements AutoCloseable {
   private volatile @Nullable FileChannel file;
   private JsonReader.@Nullable Elements elements;
 
-  private Response(Connection connection, int status, List<String> headers, InputStream body) {
+  private Response(
+      Request request, Connection connection, int status, List<String> headers, InputStream body) {
+    this.request = request;
     this.connection = connection;
     this.status = status;
     this.headers = headers;
     this.body = body;
   }
 
-  static Response read(Connection connection) throws IOException {
+  static Response read(Connection connection, Request request) throws IOException {
     LineReader in = new LineReader(connection.in());
     int status = 100;
     List<String> headers = new ArrayList<>();
@@ -54,7 +58,7 @@ public final class Response implements AutoCloseable {
         }
       }
     }
-    return new Response(connection, status, headers, body(status, headers, in));
+    return new Response(request, connection, status, headers, body(status, headers, in));
   }
 
   private static int status(String line) throws IOException {
@@ -212,6 +216,7 @@ public final class Response implements AutoCloseable {
   /// Reads the next element of the JSON array in the body, which may be larger than the memory.
   /// Returns null after the last one, and then closes the connection.
   public @Nullable Object nextElement() {
+    boolean first = elements == null;
     try {
       if (elements == null) {
         elements = JsonReader.elements(body);
@@ -227,6 +232,9 @@ public final class Response implements AutoCloseable {
     } catch (UncheckedIOException e) {
       throw readError(Objects.requireNonNull(e.getCause()));
     }
+    if (first) {
+      request.recordEmpty(this);
+    }
     close();
     return null;
   }
@@ -239,7 +247,13 @@ public final class Response implements AutoCloseable {
   /// Reads the rest of the body as JSON and closes the connection.
   public @Nullable Object json() {
     try {
-      return JsonReader.read(bytes());
+      Object json = JsonReader.read(bytes());
+      if (json == null
+          || (json instanceof List<?> list && list.isEmpty())
+          || (json instanceof JsonObject object && object.names().isEmpty())) {
+        request.recordEmpty(this);
+      }
+      return json;
     } catch (JsonError e) {
       throw new ClientError(e.text());
     }
@@ -247,7 +261,9 @@ public final class Response implements AutoCloseable {
 
   /// Returns the error for an unexpected status, with the body as the reason.
   public ClientError unexpected() {
-    return new ClientError("Unexpected response code: " + status + " (" + text() + ")");
+    String reason = text();
+    return request.failed(
+        status, reason, "Unexpected response code: " + status + " (" + reason + ")");
   }
 
   @Override

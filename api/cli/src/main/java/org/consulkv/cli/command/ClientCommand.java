@@ -28,13 +28,21 @@ public abstract class ClientCommand extends Command {
     } catch (ClientError e) {
       return terminal.fail("Error connecting to Consul agent: " + e.text());
     }
+    Advice.install(client, clientFlags.options(), terminal);
     try {
       int status = run(arguments, client, terminal);
       recordUse(client);
+      noteHiddenResults(client, terminal);
       return status;
     } catch (ClientError e) {
       return terminal.fail(failure() + ": " + e.text());
     }
+  }
+
+  /// Says once if access control has hidden results. A command that runs until it is interrupted
+  /// calls this itself.
+  protected final void noteHiddenResults(Client client, Terminal terminal) {
+    Advice.onHiddenResults(client, clientFlags.options()).forEach(terminal::hint);
   }
 
   /// Marks the flags as unused that applied to no request so far. These include a flag whose query

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The flags with the agent's address, token and certificates, which all commands share, and the
 /// corresponding environment variables.
+///
+/// Threading: confined to one thread.
 public final class ClientFlags {
   private static final String AUTH = "CONSUL_HTTP_AUTH";
   private static final String SSL = "CONSUL_HTTP_SSL";
@@ -37,6 +39,7 @@ public final class ClientFlags {
   private final @Nullable Flag namespace;
   private final @Nullable Flag partition;
   private final @Nullable Flag stale;
+  private String tokenSource = "";
 
   /// Declares the flags for a scope.
   public static ClientFlags declare(FlagSet flags, RequestScope scope) {
@@ -154,15 +157,29 @@ public final class ClientFlags {
   /// A token file takes precedence over a token, and flags over the environment. Empty values and
   /// files count as not set.
   private String token(Terminal terminal) {
-    String fromFlags = token(tokenFile.text(), token.text());
+    String fromFlags = token("-token-file", tokenFile.text(), "-token", token.text());
     return fromFlags.isEmpty()
-        ? token(terminal.environment(tokenFile.variable()), terminal.environment(token.variable()))
+        ? token(
+            tokenFile.variable(),
+            terminal.environment(tokenFile.variable()),
+            token.variable(),
+            terminal.environment(token.variable()))
         : fromFlags;
   }
 
-  private static String token(String file, String value) {
+  private String token(String fileOption, String file, String valueOption, String value) {
     String stored = file.isEmpty() ? "" : fileText(file);
+    tokenSource = stored.isEmpty() ? valueOption : fileOption + "=" + file;
     return stored.isEmpty() ? value : stored;
+  }
+
+  /// Names these flags for hints. Call it after [#config], which finds the token.
+  Advice.Options options() {
+    return new Advice.Options(
+        "-http-addr or CONSUL_HTTP_ADDR",
+        "-token, -token-file or CONSUL_HTTP_TOKEN",
+        tokenSource,
+        "-");
   }
 
   /// Reads a token from a file.

@@ -6,11 +6,15 @@ import java.util.Map;
 import java.util.Set;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.cli.flag.OptionOrder;
 
 /// A command with its flags and help. The constructor declares the flags. An object runs only once.
+///
+/// Threading: confined to one thread.
 public abstract class Command {
   protected final FlagSet flags = new FlagSet();
   private final Set<String> reportedFlags = new HashSet<>();
+  private List<String> correctedOrder = List.of();
 
   /// The part of the help that is not derived from the flags.
   public abstract CommandHelp describe();
@@ -30,8 +34,18 @@ public abstract class Command {
     } catch (FlagError e) {
       terminal.error(e.text());
       terminal.error(help());
+      flags.suggestion().ifPresent(name -> terminal.hint("Did you mean -" + name + "?"));
       return onInvalidFlags(e, terminal);
     }
+    correctedOrder = OptionOrder.corrected(flags, arguments, ownArguments());
+    int status = runAndReport(rest, terminal);
+    if (hasMisplacedOptions()) {
+      terminal.hint("Options come before arguments: " + correctedLine());
+    }
+    return status;
+  }
+
+  private int runAndReport(List<String> rest, Terminal terminal) {
     try {
       int status = run(rest, terminal);
       if (status == 0) {
@@ -41,6 +55,24 @@ public abstract class Command {
     } catch (CommandError e) {
       return terminal.fail(e.text());
     }
+  }
+
+  /// The number of arguments after which options belong to a program that the command runs.
+  protected int ownArguments() {
+    return Integer.MAX_VALUE;
+  }
+
+  /// Whether one of the arguments is an option of this command, and was not marked with `--`.
+  protected final boolean hasMisplacedOptions() {
+    return !correctedOrder.isEmpty();
+  }
+
+  /// Returns only the usage if an argument is a secret.
+  private String correctedLine() {
+    String usage = describe().usage();
+    return usage.contains(" SECRET")
+        ? usage
+        : usage.replaceFirst(" [^a-z].*", "") + " " + ShellWords.join(correctedOrder);
   }
 
   /// Warns once about each flag that the command has not used. A command that runs until it is

@@ -5,7 +5,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Environment variables, standard input and the two outputs of a command. Commands use it instead
@@ -18,6 +20,7 @@ public final class Terminal {
   private final InputStream in;
   private final OutputStream out;
   private final OutputStream err;
+  private final Hints hints = new Hints();
   private final @Nullable Duration progressDelay;
   private @Nullable Progress progress;
 
@@ -85,6 +88,21 @@ public final class Terminal {
   /// Prints a line on standard error.
   public void error(String line) {
     write(err, line.getBytes(StandardCharsets.UTF_8));
+    for (Supplier<List<String>> due : hints.take(line)) {
+      due.get().forEach(this::hint);
+    }
+  }
+
+  /// Prints a cause or a next step on standard error, unless it was printed before.
+  public void hint(String text) {
+    if (hints.markPrinted(text)) {
+      write(err, ("Hint: " + text).getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /// Prints hints after the next line on standard error that contains this error.
+  void hintAfter(String error, Supplier<List<String>> texts) {
+    hints.attach(error, texts);
   }
 
   /// Prints a line on standard error and returns [ExitCode#FAILED].

@@ -70,6 +70,11 @@ public final class ExcludedCommand extends Command {
   }
 
   @Override
+  protected int ownArguments() {
+    return 0;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         ("consul " + name + " " + arguments).strip(),

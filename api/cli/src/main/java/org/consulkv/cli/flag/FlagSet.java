@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.consulkv.base.text.Choices;
 import org.jspecify.annotations.Nullable;
 
 /// The flags of one command: first they are declared, then [#parse] sets their values. The compiler
@@ -32,6 +34,7 @@ public final class FlagSet {
   private final List<Flag> flags = new ArrayList<>(24);
   private final List<Given> given = new ArrayList<>();
   private String section = OWN;
+  private String unknown = "";
 
   /// Sets the heading under which the help lists the flags that are declared next.
   public void section(String heading) {
@@ -102,6 +105,7 @@ public final class FlagSet {
     }
     Flag flag = find(name);
     if (flag == null) {
+      unknown = name;
       throw new FlagError("flag provided but not defined: -" + name);
     }
     if (value != null) {
@@ -124,13 +128,22 @@ public final class FlagSet {
     given.add(new Given(flag, value));
   }
 
-  private @Nullable Flag find(String name) {
+  @Nullable Flag find(String name) {
     for (Flag flag : flags) {
       if (flag.name().equals(name)) {
         return flag;
       }
     }
     return null;
+  }
+
+  /// Returns the name that was probably meant, if [#parse] failed because of an unknown flag.
+  public Optional<String> suggestion() {
+    if (unknown.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> names = flags.stream().map(Flag::name).toList();
+    return Choices.nearest(unknown, names);
   }
 
   /// Returns the flags from the command line, in order.

@@ -5,10 +5,12 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
@@ -52,10 +54,46 @@ public final class KvDelete extends ClientCommand {
       return terminal.fail(error);
     }
     try {
-      return delete(client.delete("/v1/kv/" + PercentEncoding.key(key)), key, terminal);
+      int status = delete(client.delete("/v1/kv/" + PercentEncoding.key(key)), key, terminal);
+      if (status == ExitCode.OK && key.endsWith("/") && !recurse.isOn()) {
+        noteRemainingKeys(client, key, terminal);
+      }
+      return status;
     } catch (ClientError e) {
       String what = recurse.isOn() ? "prefix " : "key ";
       return terminal.fail("Error! Did not delete " + what + key + ": " + e.text());
+    }
+  }
+
+  /// The hint is no complete command, which without `-datacenter` might delete other keys.
+  private static void noteRemainingKeys(Client client, String folder, Terminal terminal) {
+    String remaining;
+    try {
+      long count = countKeys(client, folder);
+      if (count == 0) {
+        return;
+      }
+      remaining = count + (count == 1 ? " key remains" : " keys remain");
+    } catch (ClientError _) {
+      remaining = "Keys that could not be counted may remain";
+    }
+    terminal.hint(
+        remaining
+            + " under "
+            + ShellWords.quote(folder)
+            + ". To delete the whole folder, add -recurse before its name.");
+  }
+
+  private static long countKeys(Client client, String folder) {
+    // Without -stale, which might count the key that was just deleted.
+    Request names =
+        client.request("GET", "/v1/kv/" + PercentEncoding.key(folder)).param("keys", "");
+    try (Response response = KvPair.orExplained(names.send())) {
+      long count = 0;
+      while (response.status() != KvPair.NOT_FOUND && response.nextElement() != null) {
+        count++;
+      }
+      return count;
     }
   }
 

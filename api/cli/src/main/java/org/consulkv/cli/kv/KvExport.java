@@ -54,7 +54,7 @@ public final class KvExport extends ClientCommand {
             .param("details", "");
     try (Progress progress = terminal.progress()) {
       progress.step("Downloading");
-      try (Response response = KvPair.orNotFound(request.send()).downloaded();
+      try (Response response = KvPair.orExplained(request.send()).downloaded();
           var bindings = new ExportedBindings(client, prefix)) {
         progress.step("Exporting", Progress.Unit.KEYS, Progress.UNKNOWN);
         Iterator<JsonObject> entries =

@@ -129,9 +129,7 @@ public final class KvGet extends ClientCommand {
   }
 
   private Response send(Request request, Terminal terminal) {
-    if (!at.isSet() && !passing.isOn() && !hasListFlags()) {
-      return KvPair.orNotFound(request.send());
-    }
+
     Response response = KvPair.orExplained(request.send());
     String cursor = response.header("X-Consul-Next-Cursor");
     if (!cursor.isEmpty()) {
@@ -163,8 +161,12 @@ public final class KvGet extends ClientCommand {
   }
 
   private int missing(String key, Terminal terminal) {
-    return terminal.fail(
+    terminal.error(
         (passing.isOn() ? "Error! No passing key exists at: " : "Error! No key exists at: ") + key);
+    if (key.endsWith("/")) {
+      terminal.hint("To read the keys of a folder, add -recurse before its name.");
+    }
+    return ExitCode.FAILED;
   }
 
   private int printKeys(Request request, Terminal terminal) {

@@ -1,7 +1,6 @@
 package org.consulkv.cli.kv;
 
 import java.util.Base64;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -49,24 +48,14 @@ record KvPair(
         entry.get("Health") instanceof JsonObject health ? health : null);
   }
 
-  /// Accepts the statuses 200 and 404. As in Consul, the error for any other status does not
-  /// include the body.
-  static Response orNotFound(Response response) {
-    if (response.status() == OK) {
-      return response;
-    }
-    response.close();
-    if (response.status() != NOT_FOUND) {
-      throw new ClientError("Unexpected response code: " + response.status());
-    }
-    return response;
-  }
-
-  /// Like [#orNotFound], but the error includes the agent's explanation.
+  /// Accepts the statuses 200 and 404. The error for any other includes the agent's explanation.
   static Response orExplained(Response response) {
     if (response.status() != OK && response.status() != NOT_FOUND) {
       throw response.unexpected();
     }
-    return orNotFound(response);
+    if (response.status() == NOT_FOUND) {
+      response.close();
+    }
+    return response;
   }
 }

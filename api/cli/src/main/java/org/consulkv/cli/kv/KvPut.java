@@ -9,6 +9,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
@@ -72,6 +73,9 @@ public final class KvPut extends ClientCommand {
       return terminal.fail(
           "Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
     }
+    if (hasMisplacedOptions()) {
+      return refuseOptionAsValue(arguments, terminal);
+    }
     String key = arguments.get(0);
     byte[] value =
         arguments.size() < 2 ? new byte[0] : InputFiles.dataOf(arguments.get(1), terminal);
@@ -102,6 +106,18 @@ public final class KvPut extends ClientCommand {
     }
     request.sendOk().close();
     return reportSuccess(key, terminal);
+  }
+
+  private static int refuseOptionAsValue(List<String> arguments, Terminal terminal) {
+    String option = arguments.getLast().replaceFirst("(?s)^(--?token=).*", "$1SECRET");
+    terminal.error(
+        "Error! Nothing was written: "
+            + ShellWords.quote(option)
+            + " is an option, but stands in the place of the value");
+    terminal.hint(
+        "To store this text, put -- before the key: consul kv put -- "
+            + ShellWords.join(List.of(arguments.getFirst(), option)));
+    return ExitCode.FAILED;
   }
 
   /// As in Consul, invalid Base64 results in an error message, but the part before the error is

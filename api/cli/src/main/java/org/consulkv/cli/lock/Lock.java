@@ -48,6 +48,11 @@ public final class Lock extends ClientCommand {
   }
 
   @Override
+  protected int ownArguments() {
+    return 2;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul lock [options] PREFIX PROGRAM [ARGUMENT...]",

@@ -91,7 +91,7 @@ public final class MigrateFollow extends ClientCommand {
     String token = source.token(terminal);
     var follower =
         new Follower(
-            source.client(from.text(), token).withTimeout(timeout.duration()),
+            source.client(from.text(), token, terminal).withTimeout(timeout.duration()),
             token,
             client.withTimeout(timeout.duration()),
             terminal);

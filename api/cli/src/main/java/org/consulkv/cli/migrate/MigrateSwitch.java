@@ -120,7 +120,8 @@ public final class MigrateSwitch extends ClientCommand {
     if (mode.equals("serving")) {
       terminal.print("The new servers already serve Consul's agents");
     } else {
-      OldCluster old = steps.check(oldServers(token), reader, overwrite.isOn(), force.isOn());
+      OldCluster old =
+          steps.check(oldServers(token, terminal), reader, overwrite.isOn(), force.isOn());
       if (!dryRun.isOn()) {
         steps.move(old, server -> stop(server, terminal), force.isOn());
       }
@@ -132,7 +133,7 @@ public final class MigrateSwitch extends ClientCommand {
   }
 
   private int goBack(NewServers ours, String token, Terminal terminal) throws IOException {
-    var steps = new SwitchBack(ours, oldServers(token), terminal, timeout.duration());
+    var steps = new SwitchBack(ours, oldServers(token, terminal), terminal, timeout.duration());
     steps.check();
     if (dryRun.isOn()) {
       return passed(terminal);
@@ -146,7 +147,7 @@ public final class MigrateSwitch extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private List<OldServer> oldServers(String token) {
+  private List<OldServer> oldServers(String token, Terminal terminal) {
     if (from.text().isEmpty()) {
       throw new CommandError("Missing -from flag");
     }
@@ -157,7 +158,9 @@ public final class MigrateSwitch extends ClientCommand {
                     + " must be a server of Consul, and CONSUL_FROM_TOKEN a management token of it",
                 () ->
                     OldServer.at(
-                        source.client(address.strip(), token).withTimeout(timeout.duration()))))
+                        source
+                            .client(address.strip(), token, terminal)
+                            .withTimeout(timeout.duration()))))
         .toList();
   }
 

@@ -2,6 +2,7 @@ package org.consulkv.cli.migrate;
 
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.command.Advice;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -32,22 +33,28 @@ final class SourceFlags {
         : terminal.environment("CONSUL_FROM_TOKEN");
   }
 
-  Client client(String address, String token) {
-    return new Client(
-        new ClientConfig(
-            address,
-            token,
-            "",
-            false,
-            true,
-            caFile.text(),
-            "",
-            clientCert.text(),
-            clientKey.text(),
-            serverName.text(),
-            "",
-            "",
-            "",
-            false));
+  Client client(String address, String token, Terminal terminal) {
+    var client =
+        new Client(
+            new ClientConfig(
+                address,
+                token,
+                "",
+                false,
+                true,
+                caFile.text(),
+                "",
+                clientCert.text(),
+                clientKey.text(),
+                serverName.text(),
+                "",
+                "",
+                "",
+                false));
+    String tokenSource = tokenFile.isSet() ? "-from-token-file" : "CONSUL_FROM_TOKEN";
+    var options =
+        new Advice.Options("-from", "-from-token-file or CONSUL_FROM_TOKEN", tokenSource, "-from-");
+    Advice.install(client, options, terminal);
+    return client;
   }
 }

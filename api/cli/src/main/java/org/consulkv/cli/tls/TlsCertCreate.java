@@ -23,10 +23,9 @@ import org.consulkv.pki.Issuer;
 public final class TlsCertCreate extends Command {
   private static final String WARNING =
       """
-      ==> WARNING: Server Certificates grants authority to become a
-          server and access all state in the cluster including root keys
-          and all ACL tokens. Do not distribute them to production hosts
-          that are not server nodes. Store them as securely as CA keys.\
+      ==> WARNING: Anyone who has this certificate and its key can act as a server,
+          and so read all data of the cluster, with its tokens and private keys.
+          Copy the two files only to the server that will use them.\
       """;
 
   private final Flag dnsNames =

@@ -59,6 +59,11 @@ public final class Watch extends ClientCommand {
   }
 
   @Override
+  protected int ownArguments() {
+    return 1;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul watch -type=TYPE [options] [PROGRAM [ARGUMENT...]]",
@@ -121,6 +126,7 @@ public final class Watch extends ClientCommand {
       @Override
       public boolean handle(String cursor, @Nullable Object value) {
         recordUse(client);
+        noteHiddenResults(client, terminal);
         warnAboutUnusedFlags(terminal);
         return handler.handle(cursor, value);
       }

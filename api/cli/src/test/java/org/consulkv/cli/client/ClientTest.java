@@ -107,7 +107,7 @@ class ClientTest {
     assertThat(shell.run("kv", "get", "a")).isEqualTo(1);
     assertThat(shell.err()).isEqualTo("Error querying Consul agent: unexpected EOF\n");
     assertThat(shell.run("kv", "get", "b")).isEqualTo(1);
-    assertThat(shell.err()).endsWith("/v1/kv/b\": EOF\n");
+    assertThat(shell.err()).contains("/v1/kv/b\": EOF\n");
   }
 
   @Test
@@ -122,7 +122,7 @@ class ClientTest {
     Files.delete(path);
     assertThat(shell.run("reload")).isEqualTo(1);
     assertThat(shell.err())
-        .endsWith("dial unix " + path + ": connect: no such file or directory\n")
+        .contains("dial unix " + path + ": connect: no such file or directory\n")
         .contains("\"http://%2F");
   }
 

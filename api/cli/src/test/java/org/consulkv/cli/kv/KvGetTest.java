@@ -57,7 +57,7 @@ class KvGetTest {
     agent.close();
     assertThat(shell.run("kv", "get", "foo")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo(
+        .startsWith(
             "Error querying Consul agent: Get \"http://%1$s/v1/kv/foo\": dial tcp %1$s: connect: connection refused\n"
                 .formatted(agent.address()));
   }

@@ -13,6 +13,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
+import org.consulkv.http.call.Headers;
 import org.consulkv.http.call.Route;
 import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
@@ -84,11 +85,17 @@ public final class AgentRoutes {
       throw new ApiException(
           ErrorKind.REFUSED, "Network segments are not supported in this version of Consul");
     }
-    List<Member> members =
-        call.caller().readable(READABLE, agent.members(MembershipRoutes.namesWan(call)));
+    List<Member> all = agent.members(MembershipRoutes.namesWan(call));
+    List<Member> members = call.caller().readable(READABLE, all);
     call.follow(
         filters.select(call.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
-        selected -> call.json(json -> AgentJson.MEMBER.list().write(json, selected)));
+        selected -> {
+          var reply = call.reply(200);
+          if (call.hasToken() && members.size() < all.size()) {
+            reply.header(Headers.FILTERED, "true");
+          }
+          call.json(reply, json -> AgentJson.MEMBER.list().write(json, selected));
+        });
   }
 
   /// Lists the members of a datacenter with their releases.

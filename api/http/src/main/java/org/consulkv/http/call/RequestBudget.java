@@ -127,7 +127,7 @@ public final class RequestBudget {
               + " bytes."
               + (limitName.isEmpty()
                   ? ""
-                  : " See https://www.consul.io/docs/agent/options.html#" + limitName + "."));
+                  : " Send less, or raise limits." + limitName + " on the agents."));
     }
     return body;
   }

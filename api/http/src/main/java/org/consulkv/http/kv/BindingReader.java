@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.ProbeTargets;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.call.ApiCall;
@@ -145,6 +146,9 @@ public final class BindingReader {
       definition = INTERVAL.readOver(definition, JsonObject.of(interval));
     }
     Optional<String> fault = OwnChecks.fault(definition);
+    if (fault.isEmpty()) {
+      fault = ProbeTargets.fault(definition);
+    }
     if (fault.isPresent()) {
       throw ApiCall.badRequest("Invalid check: " + fault.get());
     }

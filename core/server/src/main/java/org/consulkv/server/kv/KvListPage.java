@@ -48,7 +48,7 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
               KvQueries.watch(snapshot, context.watches(), options.prefix()),
               new Evaluation(context, health).result()));
     } catch (HistoryUnavailableException e) {
-      throw HistoryErrors.of(e.reason());
+      throw HistoryErrors.of(e.reason(), context.snapshot());
     }
   }
 

@@ -126,7 +126,7 @@ public final class KvReads {
     try {
       return new Get(key).evaluate(context).map(_ -> read.apply(context.snapshot()));
     } catch (HistoryUnavailableException e) {
-      throw HistoryErrors.of(e.reason());
+      throw HistoryErrors.of(e.reason(), context.snapshot());
     }
   }
 

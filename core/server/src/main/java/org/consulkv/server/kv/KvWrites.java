@@ -149,7 +149,8 @@ public final class KvWrites {
                     throw new ApiException(
                         ErrorKind.CONFLICT,
                         "Nothing was rolled back: a key has changed since the preview");
-                case HistoryOutcome.Unavailable(var reason) -> throw HistoryErrors.of(reason);
+                case HistoryOutcome.Unavailable(var reason) ->
+                    throw HistoryErrors.of(reason, context.snapshot());
                 default ->
                     throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);
               });

@@ -41,7 +41,7 @@ public record PrefixHistory(Key prefix, int limit) implements Read<List<KeyVersi
               key -> caller.allows(Resource.KEY, Access.READ, key.encoded()),
               limit));
     } catch (HistoryUnavailableException e) {
-      throw HistoryErrors.of(e.reason());
+      throw HistoryErrors.of(e.reason(), context.snapshot());
     }
   }
 

@@ -95,7 +95,7 @@ public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
     try {
       plan = RollbackPlan.of(state, key, recurse, point);
     } catch (HistoryUnavailableException e) {
-      throw HistoryErrors.of(e.reason());
+      throw HistoryErrors.of(e.reason(), context.snapshot());
     }
     return state.indexed(
         KvQueries.watch(state, context.watches(), key),

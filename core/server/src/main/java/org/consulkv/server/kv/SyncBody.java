@@ -62,7 +62,9 @@ final class SyncBody {
     } catch (StreamConstraintsException e) {
       throw new ApiException(
           ErrorKind.TOO_LARGE,
-          "The body or a part of it is too large; a value may have " + maxValueBytes + " bytes",
+          "The body or a part of it is too large; a value may have "
+              + maxValueBytes
+              + " bytes (limits.kv_max_value_size)",
           e);
     } catch (JsonProcessingException e) {
       throw new ApiException(

@@ -1,0 +1,189 @@
+package org.consulkv.cli.command;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RequestFailure;
+import org.consulkv.cli.json.JsonObject;
+
+/// Says why a request failed and what to do next, for all commands.
+///
+/// A command only prints the text of a [ClientError], at its end or before a retry, and the hints
+/// follow. A failure that it handles silently gets none. Most causes share a status, so they are
+/// recognized by the phrases that the API keeps stable.
+public final class Advice {
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+  private static final String DOCTOR = "Run \"consul doctor\" to find the cause.";
+
+  /// The options and variables that configure a client, as the hints name them.
+  ///
+  /// @param address those that set the address
+  /// @param token those that pass a token
+  /// @param tokenSource the one that has passed the token, if there is a token
+  /// @param tlsPrefix the text before `ca-file` and the other options of TLS
+  public record Options(String address, String token, String tokenSource, String tlsPrefix) {}
+
+  private final Client client;
+  private final Options options;
+
+  private Advice(Client client, Options options) {
+    this.client = client;
+    this.options = options;
+  }
+
+  /// Explains the failures of this client, and of those derived from it, when they are printed.
+  public static void install(Client client, Options options, Terminal terminal) {
+    var advice = new Advice(client, options);
+    client
+        .usage()
+        .onFailure(failure -> terminal.hintAfter(failure.message(), () -> advice.on(failure)));
+  }
+
+  /// Returns the hints for lists from which access control has removed results, if there are any.
+  static List<String> onHiddenResults(Client client, Options options) {
+    if (!client.usage().hasHiddenResults()) {
+      return List.of();
+    }
+    return List.of(
+        client.hasToken()
+            ? "Access control (ACLs) hides results that the token from "
+                + options.tokenSource()
+                + " may not read."
+            : "Access control (ACLs) is on and hides results that need a token. No token was"
+                  + " given.",
+        new Advice(client, options).passToken());
+  }
+
+  private List<String> on(RequestFailure failure) {
+    if (failure.status() == RequestFailure.NO_RESPONSE) {
+      return onNoResponse(failure);
+    } else if (failure.status() == 403) {
+      return onDenial(failure);
+    } else if (says(failure, "HTTP request to an HTTPS server")) {
+      return List.of("The agent expects TLS at this address.", useTls(failure));
+    } else if (says(failure, "No cluster leader")) {
+      return List.of(
+          "The servers have no leader: a majority of them must run and reach each other.", DOCTOR);
+    } else if (says(failure, "No known Consul servers")) {
+      return List.of(
+          "The agent knows no server; \"consul join ADDRESS\" connects it to one.", DOCTOR);
+    } else if (says(failure, "No path to datacenter")) {
+      return List.of("The agent reaches no server of that datacenter.", knownDatacenters());
+    } else if (says(failure, "ACL support disabled")) {
+      return List.of("Access control is off. Set acl.enabled on all agents, and restart them.");
+    } else if (failure.status() == 429) {
+      return List.of("The agent limits requests. Try again later, or raise its \"limits\".");
+    } else if (failure.status() > 501 || says(failure, "rpc error", "timed out", "leadership")) {
+      return List.of("The cluster could not complete the request.", DOCTOR);
+    }
+    return List.of(); // The agent's reason says what is wrong with the request.
+  }
+
+  private List<String> onNoResponse(RequestFailure failure) {
+    if (says(failure, "proxyconnect")) {
+      return List.of("The proxy did not connect. Check HTTP_PROXY, HTTPS_PROXY and NO_PROXY.");
+    } else if (says(failure, "connect: permission denied")) {
+      return List.of(
+          "This user may not connect to " + failure.address() + ". Check its owner and mode.");
+    } else if (failure.reason().startsWith("dial ")) {
+      return List.of(
+          "No agent answers at " + failure.address() + ".",
+          "Start one (\"consul agent -dev\" for a trial), or set its address with "
+              + options.address()
+              + ".");
+    } else if (says(failure, "failed to verify certificate")) {
+      return List.of(
+          "Pass the authority of the agent's certificate with "
+              + tlsOption("ca-file")
+              + ", and a name in it with "
+              + tlsOption("tls-server-name")
+              + ".");
+    } else if (says(failure, "unrecognized SSL message", "plaintext connection")) {
+      return List.of(
+          "The agent does not speak TLS at this address.",
+          "Use its HTTPS port, or http://" + failure.address() + " without CONSUL_HTTP_SSL.");
+    }
+    return List.of(
+        "No valid response came from "
+            + failure.address()
+            + ". Check that it is the HTTP API of a running agent.",
+        failure.tls()
+            ? "Check "
+                + tlsOption("ca-file")
+                + "; an agent that verifies clients also needs "
+                + tlsOption("client-cert")
+                + " and "
+                + tlsOption("client-key")
+                + "."
+            : "It may expect TLS. " + useTls(failure));
+  }
+
+  private List<String> onDenial(RequestFailure failure) {
+    if (failure.path().equals("/v1/acl/login") || failure.path().startsWith("/v1/acl/oidc/")) {
+      return List.of(
+          "A login needs an auth method that accepts the identity, and a binding rule that matches"
+              + " it.",
+          "Check them with \"consul acl auth-method list\" and \"consul acl binding-rule list\".");
+    } else if (says(failure, "bootstrap no longer allowed")) {
+      return List.of("The first token exists already. Use it with \"consul acl token create\".");
+    } else if (failure.reason().strip().endsWith("ACL not found")) {
+      return List.of(
+          (client.hasToken() ? tokenName() : "No token was given, and the agent's default token")
+              + " is unknown: it is mistyped, expired or deleted, or not a SecretID.",
+          passToken());
+    } else if (!says(failure, "Permission denied") && !failure.reason().isBlank()) {
+      return List.of("The agent or a proxy blocks this request. Check the agent's http_config.");
+    } else if (!client.hasToken()) {
+      return List.of("No token was given.", passToken());
+    } else if (failure.path().equals("/v1/acl/logout")) {
+      return List.of(tokenName() + " is not from a login. Use \"consul acl token delete\".");
+    }
+    return List.of(
+        tokenName() + " may not do this; \"consul acl token read -self\" shows its policies.",
+        passToken());
+  }
+
+  private String tokenName() {
+    return "The token from " + options.tokenSource();
+  }
+
+  private String passToken() {
+    return "Pass " + (client.hasToken() ? "another" : "a") + " token with " + options.token() + ".";
+  }
+
+  private String useTls(RequestFailure failure) {
+    return "Use https://"
+        + failure.address()
+        + " in "
+        + options.address()
+        + ", and pass the agent's authority with "
+        + tlsOption("ca-file")
+        + ".";
+  }
+
+  private String tlsOption(String name) {
+    return options.tlsPrefix() + name;
+  }
+
+  private String knownDatacenters() {
+    Object names;
+    try {
+      names = client.withTimeout(LOOKUP_TIMEOUT).get("/v1/catalog/datacenters").sendOk().json();
+    } catch (ClientError e) {
+      return "The datacenters cannot be listed: " + e.text() + ". " + DOCTOR;
+    }
+    if (!(names instanceof List<?> known)) {
+      return DOCTOR;
+    }
+    return "Known datacenters: "
+        + Quoting.printable(String.join(", ", known.stream().map(JsonObject::textOf).toList()))
+        + ". Choose one with -datacenter, or run \"consul doctor\".";
+  }
+
+  private static boolean says(RequestFailure failure, String... phrases) {
+    return Stream.of(phrases).anyMatch(failure.reason()::contains);
+  }
+}

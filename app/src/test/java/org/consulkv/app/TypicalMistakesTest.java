@@ -1,0 +1,119 @@
+package org.consulkv.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The mistakes of a new user: each message contains the correction, and the correction works.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ProcessTier
+class TypicalMistakesTest {
+  private final TestAgent open = new TestAgent("");
+  private final TestAgent secured =
+      new TestAgent(
+          """
+          acl { enabled = true, default_policy = "deny", tokens { master = "root", agent = "root" } }
+          """);
+
+  TypicalMistakesTest() throws IOException {}
+
+  @BeforeAll
+  void writeKeys() {
+    Await.until(() -> open.get("/v1/kv-history/a").startsWith("404"));
+    Await.until(() -> secured.get("/v1/catalog/services?token=root").contains("\"consul\""));
+    assertThat(secured.put("/v1/kv/k?token=root", "v")).isEqualTo("200 true");
+    assertThat(open.put("/v1/kv/app/color", "blue")).isEqualTo("200 true");
+  }
+
+  @AfterAll
+  void close() throws IOException {
+    open.close();
+    secured.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          kv set k v | did you mean "put" | kv put k v
+          kv rm k | did you mean "delete" | kv delete k
+          kv put k -ttl=30s | consul kv put -ttl=30s k | kv put -ttl=30s k
+          kv put k -ttl=30s | consul kv put -- k -ttl=30s | kv put -- k -ttl=30s
+          kv put k v -ttl=30s | consul kv put -ttl=30s k v | kv put -ttl=30s k v
+          kv get app/ -recurse | consul kv get -recurse app/ | kv get -recurse app/
+          kv get -recursive app/ | Did you mean -recurse? | kv get -recurse app/
+          kv get app/ | add -recurse | kv get -recurse app/
+          kv get -datacenter=x app/color | datacenters: dc1. | kv get -datacenter=dc1 app/color
+          kv put -http=localhost:8080 h | http://localhost:8080 | kv put -http=http://localhost:8080 h
+          kv put -tcp=localhost t | localhost:8080 | kv put -tcp=localhost:8080 t
+          kv put -grpc=localhost g | localhost:8080 | kv put -grpc=localhost:8080 g
+          """)
+  void refusesWithTheCorrection(String mistake, String message, String corrected) {
+    assertThat(run(open, mistake)).startsWith("1 ").contains(message);
+    assertThat(run(open, corrected)).matches("(?s)(Success!|.*blue).*");
+  }
+
+  @Test
+  void storesANegativeNumberButNoOption() {
+    assertThat(run(open, "kv put n -5")).isEqualTo("Success! Data written to: n\n");
+    assertThat(run(open, "kv put n -ttl=30s")).startsWith("1 ");
+    assertThat(run(open, "kv get n")).isEqualTo("-5\n");
+  }
+
+  @Test
+  void countsTheKeysThatRemainInAFolder() {
+    run(open, "kv put old/a");
+    run(open, "kv put old/b/c");
+    assertThat(run(open, "kv delete old/")).startsWith("Success!").contains("2 keys", "-recurse");
+    run(open, "kv delete -recurse old/");
+    assertThat(run(open, "kv delete old/")).isEqualTo("Success! Deleted key: old/\n");
+  }
+
+  @Test
+  void namesTheSizeTheLimitAndTheSetting() {
+    assertThat(run(open, "kv put big " + "x".repeat(600_000)))
+        .contains("600000", "524288", "limits.kv_max_value_size")
+        .doesNotContain("http");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"index (\\d+)", "index \\d+ \\((\\S+)\\)"})
+  void namesTheEarliestPointOfTheHistory(String point) {
+    run(open, "kv put young v");
+    String error = run(open, "kv rollback -at=1h young");
+    String at = error.replaceAll("(?s).*410.*earliest possible point is " + point + ".*", "$1");
+    assertThat(open.consul("kv", "rollback", "-at=" + at, "young")).startsWith("Success!");
+  }
+
+  @Test
+  void explainsAMissingOrWrongToken() {
+    assertThat(run(secured, "kv get k"))
+        .contains("403", "key:read", "No token", "CONSUL_HTTP_TOKEN");
+    assertThat(run(secured, "kv get -token=wrong k")).contains("403", "from -token is unknown");
+    assertThat(run(secured, "kv get -token=root k")).isEqualTo("v\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"members", "catalog services", "catalog nodes", "kv get -keys", "kv export"})
+  void saysThatAccessControlHidesResults(String command) {
+    assertThat(run(secured, command)).contains("hides results", "Pass a token with -token");
+    assertThat(run(secured, command + " -token=anonymous"))
+        .contains("hides results that the token");
+    assertThat(run(secured, command + " -token=root")).doesNotContain("Hint");
+  }
+
+  private static String run(TestAgent agent, String line) {
+    return agent.consul(line.split(" "));
+  }
+}
