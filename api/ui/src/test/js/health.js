@@ -20,6 +20,14 @@ export function healthTests() {
     await gone(page.locator(".problems"), "billing");
   });
 
+  browserTest("names a failing key on the first page", async (page) => {
+    await page.goto("");
+    await agent.put("kv/failing/b?check=server-1/absent", "b");
+    await see(problem(page, "failing/b"), "The check is not in the catalog");
+    await agent.put("txn", [{ KV: { Verb: "delete", Key: "failing/b" } }]);
+    await gone(page.locator(".problems"), "failing/b");
+  });
+
   browserTest("filters services by tag, node, health and name, and shows reasons in the list", async (page) => {
     await visit(page, "services");
     await see(row(page, "postgres"), "connection refused");

@@ -9,6 +9,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.server.access.Caller;
+import org.consulkv.server.kv.KeyHealthSummary;
+import org.consulkv.state.kv.Key;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,38 @@ class KeyHealthReadsTest {
         .containsExactly("passing", "critical");
     assertThat(json("kv-health/p/own").get(0)).isEqualTo(all.get(4));
     assertThat(get("kv-health/p/").status()).isEqualTo(404);
+  }
+
+  @Test
+  void theSummaryNamesFailingKeysWorstFirst() throws IOException {
+    assertThat(names("internal/ui/key-health"))
+        .startsWith("p/d/gone")
+        .endsWith("p/b")
+        .doesNotContain("p/a");
+    assertThat(names("internal/ui/key-health?all")).contains("p/a").doesNotContain("p/c");
+    assertThat(names("internal/ui/key-health?after=702f62"))
+        .contains("p/d/gone")
+        .doesNotContain("p/b");
+    assertThat(get("internal/ui/key-health?after=x").status()).isEqualTo(400);
+  }
+
+  @Test
+  void theSummaryHasOnlyTheKeysAndChecksThatTheTokenMayRead() {
+    String rule = "key \"p/b\" { policy = \"read\" }\n";
+    String target = "/v1/internal/ui/key-health?all";
+    assertThat(api.send(api.token(rule), "GET", target, "").text())
+        .contains("p/b", "\"Critical\":0,\"Warning\":1,\"Passing\":0")
+        .doesNotContain("slow", "p/a", "gone");
+    assertThat(api.send(api.token(rule + NODE + SERVICE), "GET", target, "").text())
+        .contains("output of slow");
+  }
+
+  @Test
+  void theSummaryExaminesOnlyOnePageOfKeys() {
+    var read = new KeyHealthSummary(Key.of(""), false, 2);
+    KeyHealthSummary.Page page = api.server.operations().read(Caller.SYSTEM, read).value();
+    assertThat(List.of(page.critical(), page.warning(), page.passing())).containsExactly(0, 1, 1);
+    assertThat(page.next()).isEqualTo("702f62");
   }
 
   /// Everything that a token can read about the health of the keys.

@@ -177,8 +177,8 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
   ///
-  /// The id appears in the log. The agent does not know the key, so the id has the target instead,
-  /// without a query, which may have secrets.
+  /// The id appears in the log. If the agent may not know the key, the id has the target instead,
+  /// without a query, which may have secrets. Ids ignore case, so a key alone is not unique.
   CheckDefinition definition(Assignment check) {
     CheckDefinition definition =
         OwnChecks.definition(
@@ -187,7 +187,11 @@ public final class KeyCheckRunner implements AutoCloseable {
       throw new IllegalArgumentException("it has no target");
     }
     String target = OwnChecks.target(definition).split("\\?", 2)[0];
-    return definition.withIdentity(ID_PREFIX + check.id() + ":" + target, check.id(), "");
+    String id =
+        check.key().isEmpty()
+            ? ID_PREFIX + check.id() + ":" + target
+            : "key:" + check.key() + " (" + check.id() + ")";
+    return definition.withIdentity(id, check.id(), "");
   }
 
   private void stop(Assignment check) {

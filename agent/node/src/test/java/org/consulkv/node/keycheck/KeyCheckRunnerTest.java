@@ -118,6 +118,8 @@ class KeyCheckRunnerTest {
 
     assertThat(runner.definition(new Assignment("a", "http", Bytes.utf8(json))).id())
         .isEqualTo("key-check:a:http://h:1/ready");
+    assertThat(runner.definition(new Assignment("a", "http", Bytes.utf8(json), "backends/b")).id())
+        .isEqualTo("key:backends/b (a)");
   }
 
   /// A check that takes memory and never probes.

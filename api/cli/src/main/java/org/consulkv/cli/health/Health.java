@@ -56,6 +56,9 @@ public final class Health extends ClientCommand {
         JSON is a list of the same checks, with their whole output and last changes;
         with -watch, each list is one line.
 
+        Without SERVICE, each key that has checks counts as the check key:NAME.
+        "consul kv health" has the details of keys.
+
         The exit status is 0 if all checks pass, 2 if the worst is a warning, 3 if one
         is critical, and 1 for an error, such as a service without instances.
         """,
@@ -81,14 +84,14 @@ public final class Health extends ClientCommand {
       return terminal.fail("Error! SERVICE must not be empty");
     }
     String service = arguments.isEmpty() ? "" : arguments.getFirst();
-    Result result = Result.of(request(client, service).sendOk());
+    Result result = read(client, service);
     if (result.filtered()) {
       terminal.error("Some checks are not included, because the token may not read them.");
     }
     if (watch.isOn()) {
       return follow(result, client, service, terminal);
     }
-    if (result.elements().isEmpty()) {
+    if (result.isEmpty()) {
       return terminal.fail(notFound(service));
     }
     HealthReport report = report(result, service);
@@ -97,13 +100,37 @@ public final class Health extends ClientCommand {
   }
 
   /// @param elements checks, or instances with their checks
-  private record Result(List<JsonObject> elements, String index, boolean filtered) {
-    static Result of(Response response) {
+  private record Result(
+      List<JsonObject> elements, String index, boolean filtered, CheckedKeys keys) {
+    /// Passing keys alone do not show that all is well.
+    boolean isEmpty() {
+      return elements.isEmpty() && !keys.anyFails();
+    }
+
+    static Result of(Response response, CheckedKeys keys) {
       return new Result(
           JsonObject.objectsOf(response.json()),
           response.header("X-Consul-Index"),
-          response.header("X-Consul-Results-Filtered-By-Acls").equals("true"));
+          response.header("X-Consul-Results-Filtered-By-Acls").equals("true") || keys.filtered(),
+          keys);
     }
+  }
+
+  /// Reads the keys first, so that a wait for their index misses no change of the checks.
+  private Result read(Client client, String service) {
+    CheckedKeys keys =
+        service.isEmpty() ? CheckedKeys.read(client, all.isOn(), "") : CheckedKeys.NONE;
+    return Result.of(request(client, service).sendOk(), keys);
+  }
+
+  private Result awaitChange(Result last, Client client, String service) {
+    Request checks = request(client, service);
+    if (last.keys().index().isEmpty()) {
+      return Result.of(
+          checks.param("index", last.index()).param("wait", "1m").sendOk(), CheckedKeys.NONE);
+    }
+    CheckedKeys keys = CheckedKeys.read(client, all.isOn(), last.keys().index());
+    return Result.of(checks.sendOk(), keys);
   }
 
   private static Request request(Client client, String service) {
@@ -127,7 +154,7 @@ public final class Health extends ClientCommand {
         service.isEmpty()
             ? result.elements()
             : result.elements().stream().flatMap(it -> it.objects("Checks").stream()).toList();
-    return new HealthReport(checks, all.isOn(), clock.get());
+    return new HealthReport(checks, result.keys(), all.isOn(), clock.get());
   }
 
   /// Runs until it is interrupted.
@@ -137,12 +164,12 @@ public final class Health extends ClientCommand {
       for (Result result = first; ; result = next(result, client, service, terminal)) {
         HealthReport report = report(result, service);
         String json = JsonWriter.compact(report.shown());
-        String content = result.elements().isEmpty() + json + (isJson() ? "" : report.summary());
+        String content = result.isEmpty() + json + (isJson() ? "" : report.summary());
         if (content.equals(printed)) {
           continue;
         }
         printed = content;
-        if (result.elements().isEmpty()) {
+        if (result.isEmpty()) {
           terminal.error(notFound(service));
         } else {
           terminal.print(isJson() ? json : report.text() + "\n");
@@ -158,15 +185,15 @@ public final class Health extends ClientCommand {
   private Result next(Result last, Client client, String service, Terminal terminal)
       throws InterruptedException {
     delay.pause(PAUSE);
-    Request request = request(client, service).param("index", last.index()).param("wait", "1m");
+    boolean failed = false;
     while (true) {
       try {
-        return Result.of(request.sendOk());
+        return failed ? read(client, service) : awaitChange(last, client, service);
       } catch (ClientError e) {
         terminal.error(failure() + ", will retry: " + e.text());
         delay.pause(RETRY);
         // The agent may have started again with lower indexes.
-        request = request(client, service);
+        failed = true;
       }
     }
   }

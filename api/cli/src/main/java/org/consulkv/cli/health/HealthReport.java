@@ -19,13 +19,17 @@ final class HealthReport {
       new TreeSet<>(
           Comparator.comparing(HealthReport::severity)
               .thenComparing(check -> check.text("Node"))
-              .thenComparing(check -> check.text("CheckID")));
+              .thenComparing(check -> check.text("CheckID"))
+              .thenComparing(check -> check.text("Key")));
+  private final CheckedKeys keys;
   private final boolean showsAll;
   private final Instant now;
 
   /// @param checks may repeat a check, as the instances on one node do
-  HealthReport(List<JsonObject> checks, boolean showsAll, Instant now) {
+  HealthReport(List<JsonObject> checks, CheckedKeys keys, boolean showsAll, Instant now) {
     this.checks.addAll(checks);
+    this.checks.addAll(keys.named());
+    this.keys = keys;
     this.showsAll = showsAll;
     this.now = now;
   }
@@ -55,8 +59,9 @@ final class HealthReport {
   String summary() {
     List<String> counts = new ArrayList<>();
     for (Severity one : Severity.values()) {
-      counts.add(
-          checks.stream().filter(check -> severity(check) == one).count() + " " + one.text());
+      long count =
+          checks.stream().filter(check -> severity(check) == one).count() + keys.unnamed(one);
+      counts.add(count + " " + one.text());
     }
     return String.join(", ", counts);
   }
@@ -76,7 +81,12 @@ final class HealthReport {
           HealthText.ago(check.text("Since"), now),
           cell(check, check.text("Output").isBlank() ? "Notes" : "Output"));
     }
-    return table + "\n\n" + summary();
+    long more =
+        keys.unnamed(Severity.CRITICAL)
+            + keys.unnamed(Severity.WARNING)
+            + (showsAll ? keys.unnamed(Severity.PASSING) : 0);
+    String note = more == 0 ? "" : "\nFurther keys: " + more + " (consul kv health lists all)";
+    return table + note + "\n\n" + summary();
   }
 
   private static String cell(JsonObject check, String field) {

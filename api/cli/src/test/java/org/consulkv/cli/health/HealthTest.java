@@ -17,6 +17,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HealthTest {
   private static final String ALL = "GET /v1/health/state/any?details=";
+  private static final String KEYS = "GET /v1/internal/ui/key-health";
+  private static final String FAILING_KEY =
+"""
+{"Keys":[{"Key":"backends/b","Status":"critical","Node":"n","Output":"refused"}],
+"Critical":3,"Passing":1}
+""";
 
   private final FakeAgent agent = new FakeAgent();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -86,6 +92,33 @@ class HealthTest {
 
     assertThat(run("-all", "-format=json", "web")).isEqualTo(exitCode);
     assertThat(out.toString(UTF_8)).containsOnlyOnce("\"CheckID\": \"node\"");
+  }
+
+  @Test
+  void namesFailingKeysAndCountsThoseOfAllPages() {
+    agent
+        .on(ALL, 200, list(check("a", "passing", "11:00:00", false)))
+        .on(KEYS, 200, "{\"Keys\":[],\"Passing\":5,\"Next\":\"61\"}")
+        .on(KEYS + "?after=61", 200, FAILING_KEY);
+
+    assertThat(run()).isEqualTo(3);
+    assertThat(out.toString(UTF_8))
+        .containsPattern("critical +n +- +key:backends/b +- +refused")
+        .contains("Further keys: 2", "3 critical, 0 warning, 7 passing");
+  }
+
+  @Test
+  void watchPrintsAKeyThatStartsToFail() {
+    agent
+        .on(ALL, 200, list(check("a", "passing", "11:00:00", false)))
+        .on(KEYS, 200, "{\"Keys\":[]}", "X-Consul-Index: 7")
+        .on(KEYS + "?index=7&wait=1m", 200, FAILING_KEY);
+    pausesLeft = 1;
+
+    run("-watch", "-format=json");
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(out.toString(UTF_8)).startsWith("[]\n[{\"Key\":\"backends/b\"");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.HexFormat;
 import java.util.List;
 import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.call.Guard;
@@ -14,12 +15,14 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.ports.Bytes;
 import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.json.Json;
 import org.consulkv.server.json.JsonType;
 import org.consulkv.server.kv.EntryBatch;
 import org.consulkv.server.kv.FolderPage;
+import org.consulkv.server.kv.KeyHealthSummary;
 import org.consulkv.server.overview.HealthSummary;
 import org.consulkv.server.overview.OverviewReads;
 import org.consulkv.server.overview.RuleReports;
@@ -29,6 +32,8 @@ import org.consulkv.state.kv.Key;
 /// explains ACL rules. Consul does not have them.
 public final class BrowsingRoutes {
   private static final ResponseFormat<HealthSummary> HEALTH = new Compact<>(HealthSummary.JSON);
+  private static final ResponseFormat<KeyHealthSummary.Page> KEY_HEALTH =
+      new Compact<>(KeyHealthSummary.Page.JSON);
   private static final ResponseFormat<FolderPage.Rows> FOLDER = new Compact<>(FolderPage.Rows.JSON);
   private static final ResponseFormat<List<EntryBatch.Row>> ENTRIES =
       new Compact<>(EntryBatch.Row.JSON.list());
@@ -64,6 +69,7 @@ public final class BrowsingRoutes {
 
   public void addTo(Routes routes) {
     routes.at("/v1/internal/ui/health").onBlockingGet(Guard.FILTERED, this::health);
+    routes.at("/v1/internal/ui/key-health").onBlockingGet(Guard.FILTERED, this::keyHealth);
     routes.at("/v1/internal/ui/folder").onBlockingGet(Guard.FILTERED, this::folder);
     routes.at("/v1/internal/ui/entries").onBlockingGet(Guard.FILTERED, this::entries);
     // Denies before memory is reserved for the body, and before the wait for the leader.
@@ -77,6 +83,16 @@ public final class BrowsingRoutes {
 
   private void health(ApiCall call) {
     reading.answer(call, new OverviewReads.AllHealth(), HEALTH);
+  }
+
+  private void keyHealth(ApiCall call) {
+    String after = call.query().first("after");
+    if (after.length() % 2 != 0 || !after.chars().allMatch(HexFormat::isHexDigit)) {
+      throw ApiCall.badRequest("Invalid after: must be the field Next of the previous page");
+    }
+    var last = new Key(Bytes.owning(HexFormat.of().parseHex(after)));
+    var read = new KeyHealthSummary(last, call.query().has("all"), KeyHealthSummary.PAGE_KEYS);
+    reading.answer(call, read, KEY_HEALTH);
   }
 
   private void folder(ApiCall call) {

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.ports.Bytes;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.TreeScan;
 import org.jspecify.annotations.Nullable;
@@ -150,9 +152,14 @@ public final class Authorizer {
   /// The next entry of the scan that the caller may read; null at the end. It skips denied keys
   /// without visiting them, so that they cost no time.
   public @Nullable KvEntry nextReadable(TreeScan<KvEntry> scan) {
-    for (KvEntry entry = scan.next(); entry != null; entry = scan.next()) {
-      Bytes key = entry.key().encoded();
-      if (allows(Resource.KEY, Access.READ, key)) {
+    return nextAllowed(scan, KvEntry::key, Access.READ);
+  }
+
+  /// As [#nextReadable], for any rows that are ordered by their keys.
+  public <T> @Nullable T nextAllowed(TreeScan<T> scan, Function<T, Key> keyOf, Access access) {
+    for (T entry = scan.next(); entry != null; entry = scan.next()) {
+      Bytes key = keyOf.apply(entry).encoded();
+      if (allows(Resource.KEY, access, key)) {
         return entry;
       }
       Bytes boundary = rules(Resource.KEY).nextBoundary(key);

@@ -70,6 +70,7 @@ public final class KeyCheckMaintenance {
   private final Clock clock;
   private final Timers timers;
   private final ServerObserver observer;
+  private final KeyHealthLog healthLog;
   private volatile @Nullable Term term;
 
   public KeyCheckMaintenance(
@@ -83,6 +84,7 @@ public final class KeyCheckMaintenance {
     this.clock = clock;
     this.timers = timers;
     this.observer = observer;
+    healthLog = new KeyHealthLog(state, timers, LOG);
   }
 
   /// Starts when this server becomes the leader.
@@ -91,9 +93,11 @@ public final class KeyCheckMaintenance {
     Term started = new Term();
     term = started;
     started.task.start();
+    healthLog.start();
   }
 
   public void stop() {
+    healthLog.stop();
     Term ended = term;
     term = null;
     if (ended != null) {

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.consulkv.server.access.Access;
 import org.consulkv.server.access.Permission;
+import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.AgentPermissions;
 import org.consulkv.server.error.ApiException;
@@ -59,7 +62,7 @@ public final class KeyCheckOperations {
 
     @Override
     public ResultFilter<AssignmentPage> filter() {
-      return ResultFilter.none();
+      return ResultFilter.whileReading(caller -> caller.allows(Resource.KEY, Access.LIST));
     }
 
     @Override
@@ -67,26 +70,32 @@ public final class KeyCheckOperations {
       Snapshot state = context.snapshot();
       return from.isEmpty() && currentDigest(context) == digest
           ? state.indexed(0, new AssignmentPage(false, List.of(), "", state.restoreIndex()))
-          : state.indexed(state.index() + 1, page(scan(context), state.restoreIndex()));
+          : state.indexed(state.index() + 1, page(context, state.restoreIndex()));
     }
 
     private long currentDigest(ReadContext context) {
       long sum = 0;
       TreeScan<BoundKey> rows = scan(context);
-      for (Assignment check = next(rows); check != null; check = next(rows)) {
+      for (Assignment check = next(rows, _ -> false);
+          check != null;
+          check = next(rows, _ -> false)) {
         sum += check.digest();
       }
       return sum;
     }
 
-    private AssignmentPage page(TreeScan<BoundKey> rows, long restoreIndex) {
+    private AssignmentPage page(ReadContext context, long restoreIndex) {
+      TreeScan<BoundKey> rows = scan(context);
+      Access access = KvPermissions.toSeeNames(context);
+      Predicate<Key> named =
+          key -> context.authorizer().allows(Resource.KEY, access, key.encoded());
       rows.skipTo(Index.nameKey(node, from));
       List<Assignment> checks = new ArrayList<>();
       long bytes = 0;
-      Assignment check = next(rows);
-      for (; check != null && bytes < PAGE_BYTES; check = next(rows)) {
+      Assignment check = next(rows, named);
+      for (; check != null && bytes < PAGE_BYTES; check = next(rows, named)) {
         checks.add(check);
-        bytes += BYTES_PER_CHECK + check.definition().length();
+        bytes += BYTES_PER_CHECK + check.definition().length() + 3L * check.key().length();
       }
       return new AssignmentPage(true, checks, check == null ? "" : check.id(), restoreIndex);
     }
@@ -97,11 +106,15 @@ public final class KeyCheckOperations {
           .prefix(BindingTables.OWN_CHECK, Index.nameKey(node), context.watches());
     }
 
-    private static @Nullable Assignment next(TreeScan<BoundKey> rows) {
+    private static @Nullable Assignment next(TreeScan<BoundKey> rows, Predicate<Key> named) {
       for (BoundKey row = rows.next(); row != null; row = rows.next()) {
         OwnCheck own = row.binding().own();
         if (own != null && isProbed(row)) {
-          return new Assignment(row.ownId(), own.type(), own.definition());
+          return new Assignment(
+              row.ownId(),
+              own.type(),
+              own.definition(),
+              named.test(row.key()) ? KeyHealthLog.nameOf(row.key()) : "");
         }
       }
       return null;

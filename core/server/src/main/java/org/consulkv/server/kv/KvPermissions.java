@@ -12,6 +12,7 @@ import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.ReadContext;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
@@ -30,6 +31,11 @@ public final class KvPermissions {
     return context.component(AclSettings.class).restrictsKeyLists()
         ? Permission.of(Access.LIST, prefix)
         : Permission.NONE;
+  }
+
+  /// The access that a caller needs to learn the name of a key that it has not asked for.
+  public static Access toSeeNames(ReadContext context) {
+    return context.component(AclSettings.class).restrictsKeyLists() ? Access.LIST : Access.READ;
   }
 
   /// Reads one key, or all keys with this prefix without exception.

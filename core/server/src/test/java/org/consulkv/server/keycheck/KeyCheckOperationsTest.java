@@ -40,7 +40,7 @@ class KeyCheckOperationsTest {
     assertThat(first).isNotDone();
 
     keys.put("a", BoundKeys.tcp("{}"));
-    var check = new Assignment(keys.bound("a").ownId(), "tcp", Bytes.utf8("{}"));
+    var check = new Assignment(keys.bound("a").ownId(), "tcp", Bytes.utf8("{}"), "a");
     assertThat(first).isCompletedWithValue(new AssignmentPage(true, List.of(check), ""));
 
     CompletableFuture<AssignmentPage> second = await(check.digest(), "");

@@ -62,6 +62,14 @@ public final class KeyHealthReader {
     return new KeyHealthReader(view, watches, WatchSet.NONE);
   }
 
+  /// Watches the health of all keys, with one watch for each table.
+  public static void watchAll(StateView view, WatchSet watches) {
+    var _ = view.everything(BindingTables.ID, watches);
+    var _ = view.everything(BindingTables.STATUS_ID, watches);
+    var _ = view.everything(CheckHistory.ID, watches);
+    var _ = view.everything(CatalogTables.NODE_NAME, watches);
+  }
+
   /// An index that rises whenever the health of a key changes. It also rises with other keys and
   /// checks, whose changes fire none of the watches.
   public static long index(StateView view) {

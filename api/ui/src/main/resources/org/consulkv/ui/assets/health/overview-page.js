@@ -10,9 +10,11 @@ import { mainCause, nodeSentence, serviceCauses, since } from "./causes.js";
 import { latestChanges, timeline } from "./changes.js";
 import { kindOf, notes, output } from "./checks.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
+import { furtherKeys, keyItem, watchKeys } from "./failing-keys.js";
 import { READ_CATALOG } from "./health.js";
 import { CONDITIONS, rank, watchSummary } from "./summary.js";
 
+/** @import { KeyRow, KeySummary } from "./failing-keys.js" */
 /** @import { NodeRow, Row, ServiceRow, Summary } from "./summary-types.js" */
 
 const NAMED_SERVICES = 12;
@@ -37,18 +39,27 @@ export default class OverviewPage extends View {
     const { Services = [], Nodes = [] } = summary.data ?? {};
     const size = `${count(Services.length, "service")} on ${count(Nodes.length, "node")} in ${route.datacenter}`;
     const parts = { below: size, actions: filterField("Search names and output") };
-    return html`${heading("Overview", Nodes.length > 0 ? parts : {})} ${loaded(summary, overview)}`;
+    const keys = watchKeys(this);
+    /** @param {Summary} catalog */
+    const show = (catalog) => overview(catalog, keys);
+    return html`${heading("Overview", Nodes.length > 0 ? parts : {})} ${loaded(summary, show)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);
 
-/** @param {Summary} summary */
-function overview(summary) {
-  if (summary.Nodes.length === 0) return empty("No nodes or services", READ_CATALOG);
+/**
+ * @param {Summary} summary
+ * @param {import("../core/live.js").Live<KeySummary>} keys
+ */
+function overview(summary, keys) {
+  const failing = keys.data?.Keys ?? [];
+  if (summary.Nodes.length === 0 && failing.length === 0) return empty("No nodes or services", READ_CATALOG);
+  const knowsAllKeys = keys.data !== undefined && !keys.data?.Next;
+  const further = keys.data ? furtherKeys(keys.data) : nothing;
   return html`
     ${conditionCounts("Services by status", summary.Services)}
     <div class="overview">
-      <section class="stack" aria-label="Problems">${problems(summary)}</section>
+      <section class="stack" aria-label="Problems">${problems(summary, failing, knowsAllKeys)} ${further}</section>
       <div class="stack">
         <section class="card" aria-labelledby="last-hour">
           <h2 id="last-hour">Last hour</h2>
@@ -64,11 +75,13 @@ function overview(summary) {
 }
 
 /**
- * Failing services and nodes, the worst first. A service that fails only because of its nodes is named with them,
+ * Failing services, nodes and keys, the worst first. A service that fails only because of its nodes is named with them,
  * unless it is down or the user looks for it.
  * @param {Summary} summary
+ * @param {KeyRow[]} failingKeys
+ * @param {boolean} knowsAllKeys
  */
-function problems({ Services, Nodes }) {
+function problems({ Services, Nodes }, failingKeys, knowsAllKeys) {
   const [search, status] = ["search", "status"].map(param);
   /** @param {Row} row */
   const isFound = ({ Name, Own }) => matches(search, [Name, ...Own.flatMap((it) => [it.Node, it.Name, it.Output])]);
@@ -76,12 +89,17 @@ function problems({ Services, Nodes }) {
   const isListed = (row) => status || search || row.Own.length > 0 || row.Condition === "down";
   const services = Services.filter((row) => isListed(row) && hasChosenCondition(row) && isFound(row));
   const nodes = status ? [] : Nodes.filter((node) => node.Own.length > 0 && isFound(node));
+  const keys = status ? [] : failingKeys.filter((key) => matches(search, [key.Key, key.Node, key.Output]));
+  /** @param {KeyRow} key */
+  const keyRank = ({ Status }) => CONDITIONS.indexOf(Status === "critical" ? "degraded" : "warning") + 0.5;
   const items = [
     ...nodes.map((node) => ({ id: `node ${node.Name}`, rank: rankAsCause(node), show: () => nodeItem(node) })),
     ...services.map((row) => ({ id: `service ${row.Name}`, rank: rank(row), show: () => serviceItem(row) })),
+    ...keys.map((key) => ({ id: `key ${key.Key}`, rank: keyRank(key), show: () => keyItem(key) })),
   ].sort((a, b) => a.rank - b.rank);
   if (items.length === 0) {
-    const fine = agent.aclEnabled ? "All checks that your token may read are passing" : "All checks are passing";
+    const all = knowsAllKeys ? "All checks" : "All checks of nodes and services";
+    const fine = agent.aclEnabled ? `${all} that your token may read are passing` : `${all} are passing`;
     return empty(search || status ? "Nothing matches" : fine);
   }
   return html`<ul class="card flush problems">
