@@ -62,6 +62,7 @@ nav:
   - Reference:
       - Commands: reference/commands.md
       - Errors of commands: reference/command-errors.md
+      - Output, editing and completion: reference/command-line.md
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - What stays compatible: reference/stability.md

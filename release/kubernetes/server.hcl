@@ -27,3 +27,8 @@ telemetry {
   prometheus_retention_time = "60s"
   disable_hostname          = true # so that a metric has the same name on every server
 }
+
+# Former values of keys, for "consul kv history", "diff" and "rollback".
+kv_history {
+  enabled = true
+}

@@ -28,3 +28,8 @@ snapshot_agent {
   snapshot { interval = "1h", retain = 48 }
   local_storage { path = "/var/backups/consul" }
 }
+
+# Former values of keys, for "consul kv history", "diff" and "rollback".
+kv_history {
+  enabled = true
+}

@@ -24,10 +24,15 @@ public final class Main {
   private static final Set<String> UNTIL_INTERRUPTED = Set.of("lock", "monitor", "watch");
 
   public static void main(String[] args) {
-    if (args.length > 0 && UNTIL_INTERRUPTED.contains(args[0])) {
+    boolean untilInterrupted =
+        (args.length > 0 && UNTIL_INTERRUPTED.contains(args[0]))
+            || (args.length > 1
+                && args[0].equals("kv")
+                && (args[1].equals("watch") || args[1].equals("edit")));
+    if (untilInterrupted) {
       Signals.handleInCommand();
     }
-    if (args.length > 0 && (args[0].equals("agent") || UNTIL_INTERRUPTED.contains(args[0]))) {
+    if (untilInterrupted || (args.length > 0 && args[0].equals("agent"))) {
       disableNameCache();
     }
     // Otherwise the JDK's HTTP client would not send the password of HTTPS_PROXY.
@@ -57,6 +62,7 @@ public final class Main {
             new FileOutputStream(FileDescriptor.out),
             new FileOutputStream(FileDescriptor.err),
             showsProgress ? Duration.ofSeconds(1) : null);
+    terminal.setScreen(Boolean.getBoolean("consul.screen"));
     return new Cli(VERSION, new AgentCommands()).run(args, terminal);
   }
 

@@ -80,4 +80,19 @@ class KvRollbackCommandTest {
   private String rollback(String at, String option, String prefix) {
     return agent.consul("kv", "rollback", "-recurse", at, option, prefix);
   }
+
+  @Test
+  void withoutAPointShowsTheLastChangeAndHowToUndoIt() {
+    put("last/a", "first");
+    put("last/a", "good");
+    put("last/a", "bad");
+    put("unrelated", "");
+    assertThat(agent.consul("kv", "diff", "last/a")).endsWith("\n-good\n+bad\n");
+    assertThat(agent.consul("kv", "diff", "last/")).startsWith("1 ").contains("-recurse");
+    String plan = agent.consul("kv", "rollback", "-recurse", "-datacenter=dc1", "last/");
+    assertThat(plan).startsWith("2 change last/a\n").contains("-datacenter=dc1");
+    assertThat(agent.consul("kv", "get", "-raw", "last/a")).isEqualTo("bad");
+    agent.consul(plan.substring(plan.indexOf("kv rollback")).strip().split(" "));
+    assertThat(agent.consul("kv", "get", "-raw", "last/a")).isEqualTo("good");
+  }
 }

@@ -45,7 +45,28 @@ public final class Cli {
     }
   }
 
+  /// Runs `consul help COMMAND`, which never runs the command.
+  private int help(List<String> words, Terminal terminal) {
+    int length = CommandTable.nameLength(words);
+    String name = String.join(" ", words.subList(0, length));
+    if (length < words.size()
+        && !CommandTable.NAMES.contains(name)
+        && !words.get(length).equals("help")) {
+      return printHelp(
+          name, words, length == 0 ? ExitCode.UNKNOWN_COMMAND : ExitCode.FAILED, terminal);
+    }
+    terminal.print(new HelpPages(commands).text(name));
+    return ExitCode.OK;
+  }
+
   private int dispatch(List<String> args, Terminal terminal) {
+    int group = CommandTable.nameLength(args);
+    if (args.indexOf("help") == group
+        && !CommandTable.NAMES.contains(String.join(" ", args.subList(0, group)))) {
+      List<String> words = new ArrayList<>(args);
+      words.remove(group);
+      return help(words, terminal);
+    }
     int length = CommandTable.nameLength(args);
     if (length < args.size()
         && !CommandTable.NAMES.contains(String.join(" ", args.subList(0, length)))) {
@@ -69,7 +90,7 @@ public final class Cli {
     String first = args.isEmpty() ? "" : args.getFirst();
     // A shell passes no arguments, or the name of the program first.
     if (!first.startsWith("-") && Completer.isRequested(terminal)) {
-      new Completer(commands).complete(terminal);
+      new Completer(commands).complete(args, terminal);
       return ExitCode.OK;
     }
     if (first.startsWith("-") && hasFlag(args, "v", "version")) {

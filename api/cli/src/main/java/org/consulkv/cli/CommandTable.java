@@ -44,18 +44,21 @@ import org.consulkv.cli.health.Health;
 import org.consulkv.cli.kv.KvBind;
 import org.consulkv.cli.kv.KvDelete;
 import org.consulkv.cli.kv.KvDiff;
+import org.consulkv.cli.kv.KvEdit;
 import org.consulkv.cli.kv.KvExport;
 import org.consulkv.cli.kv.KvGet;
 import org.consulkv.cli.kv.KvHealth;
 import org.consulkv.cli.kv.KvHeartbeat;
 import org.consulkv.cli.kv.KvHistory;
 import org.consulkv.cli.kv.KvImport;
+import org.consulkv.cli.kv.KvLs;
 import org.consulkv.cli.kv.KvPurge;
 import org.consulkv.cli.kv.KvPut;
 import org.consulkv.cli.kv.KvRenew;
 import org.consulkv.cli.kv.KvRollback;
 import org.consulkv.cli.kv.KvSync;
 import org.consulkv.cli.kv.KvUnbind;
+import org.consulkv.cli.kv.KvWatch;
 import org.consulkv.cli.lock.Lock;
 import org.consulkv.cli.migrate.MigrateFollow;
 import org.consulkv.cli.migrate.MigrateSwitch;
@@ -153,18 +156,21 @@ final class CommandTable {
           "kv bind",
           "kv delete",
           "kv diff",
+          "kv edit",
           "kv export",
           "kv get",
           "kv health",
           "kv heartbeat",
           "kv history",
           "kv import",
+          "kv ls",
           "kv purge",
           "kv put",
           "kv renew",
           "kv rollback",
           "kv sync",
           "kv unbind",
+          "kv watch",
           "leave",
           "lock",
           "login",
@@ -258,18 +264,21 @@ final class CommandTable {
       case "kv bind" -> new KvBind();
       case "kv delete" -> new KvDelete();
       case "kv diff" -> new KvDiff();
+      case "kv edit" -> new KvEdit();
       case "kv export" -> new KvExport();
       case "kv get" -> new KvGet();
       case "kv health" -> new KvHealth();
       case "kv heartbeat" -> new KvHeartbeat();
       case "kv history" -> new KvHistory();
       case "kv import" -> new KvImport();
+      case "kv ls" -> new KvLs();
       case "kv put" -> new KvPut();
       case "kv purge" -> new KvPurge();
       case "kv renew" -> new KvRenew();
       case "kv rollback" -> new KvRollback();
       case "kv sync" -> new KvSync();
       case "kv unbind" -> new KvUnbind();
+      case "kv watch" -> new KvWatch();
       case "leave" -> new Leave();
       case "members" -> new Members();
       case "monitor" -> new Monitor();

@@ -101,7 +101,7 @@ final class HelpPages {
         Options come before arguments, and have one dash or two. A value follows an
         equals sign, as in -ttl=30s, or a space. A BOOL is true or false, and needs the
         equals sign. A DURATION has units, as in 500ms, 30s or 1h30m. An option
-        overrides its environment variable.
+        overrides its environment variable. "consul help COMMAND" explains a command.
         """,
         "consul agent -dev",
         "consul kv put app/color blue",

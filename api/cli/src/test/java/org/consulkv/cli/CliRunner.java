@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import org.consulkv.base.release.Release;
 import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.agent.AgentRuntime;
+import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
@@ -40,6 +41,7 @@ public final class CliRunner {
   private final FakeNode node = new FakeNode();
   private @Nullable Duration progressDelay;
   private byte[] in = {};
+  private boolean screen;
 
   /// An agent whose commands return at once, with the prepared problem and warnings.
   public static final class FakeNode implements AgentRuntime {
@@ -158,6 +160,12 @@ public final class CliRunner {
     return this;
   }
 
+  /// Makes standard output a terminal.
+  public CliRunner onScreen() {
+    screen = true;
+    return this;
+  }
+
   public FakeNode node() {
     return node;
   }
@@ -166,10 +174,9 @@ public final class CliRunner {
   public int run(String... args) {
     out.reset();
     err.reset();
-    return new Cli(VERSION, node)
-        .run(
-            List.of(args),
-            new Terminal(environment, new ByteArrayInputStream(in), out, err, progressDelay));
+    var terminal = new Terminal(environment, new ByteArrayInputStream(in), out, err, progressDelay);
+    terminal.setScreen(screen);
+    return new Cli(VERSION, node).run(List.of(args), terminal);
   }
 
   public String out() {

@@ -2,6 +2,8 @@ package org.consulkv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.consulkv.cli.json.JsonWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +30,9 @@ class CompleterTest {
           'consul kv put -ttl=1'               | ''
           'consul kv put key -'                | ''
           'consul lock -- -'                   | ''
-          'consul kv put '                     | ''
+          'consul kv put key '                 | ''
+          'consul hel'                         | help
+          'consul help kv l'                   | ls
           'consul nosuch '                     | ''
           'consul'                             | ''
           """)
@@ -51,5 +55,42 @@ class CompleterTest {
     assertThat(shell.out()).startsWith("Consul v");
     assertThat(shell.run("-v")).isZero();
     assertThat(shell.out()).startsWith("Consul v");
+  }
+
+  @Test
+  void completesKeysThatAreHarmlessInAShell() {
+    try (var agent = new FakeAgent()) {
+      agent.on(
+          "GET /v1/kv/a/?keys=&limit=5000&separator=%2F",
+          200,
+          JsonWriter.compact(
+              List.of(
+                  "a/$(id)", "a/*", "a/;x", "a/`id`", "a/b", "a/c/", "a/d\n", "a/e f", "a/\033c")));
+      for (String command : List.of("get %s", "edit %s", "ls %s", "watch %s", "sync %s dir")) {
+        shell
+            .with(
+                "COMP_LINE",
+                "consul kv " + command.replace("%s", "-http-addr=" + agent.address()) + " a/")
+            .run();
+        assertThat(shell.out()).as(command).isEqualTo("a/b\na/c/\n");
+      }
+    }
+  }
+
+  @Test
+  void offersNoKeysOfAnIncompleteListOrAfterAFailure() {
+    try (var agent = new FakeAgent()) {
+      String request = "GET /v1/kv/a?keys=&limit=5000&separator=%2F";
+      agent
+          .on(request, 200, "[\"ab\"]", "X-Consul-Next-Cursor: x")
+          .on(request, 403, "denied")
+          .onBytes(request, "");
+      shell.with("CONSUL_HTTP_ADDR", agent.address()).with("COMP_LINE", "consul kv get a");
+      for (int i = 0; i < 3; i++) {
+        assertThat(shell.run()).isZero();
+        assertThat(shell.out() + shell.err()).isEmpty();
+      }
+      assertThat(agent.requests()).containsOnly(request);
+    }
   }
 }

@@ -91,4 +91,17 @@ class HelpPagesTest {
   private static List<Flag> flags(String name) {
     return PAGES.flags(name).sections().values().stream().flatMap(List::stream).toList();
   }
+
+  @ParameterizedTest(name = "consul help {0}")
+  @MethodSource("names")
+  void helpIsAlsoACommand(String name) {
+    assertThat(shell.run(("help " + name).strip().split(" "))).isZero();
+    assertThat(shell.out()).isEqualTo(PAGES.text(name) + "\n");
+  }
+
+  @Test
+  void helpNamesAnUnknownCommand() {
+    assertThat(shell.run("help", "kv", "gte")).isOne();
+    assertThat(shell.err()).contains("unknown command \"gte\"");
+  }
 }

@@ -4,11 +4,10 @@ import java.nio.charset.StandardCharsets;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
-import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
@@ -17,8 +16,7 @@ abstract class AclCommand extends ClientCommand {
   static final String JSON_INDENT = "    ";
 
   final AclKind kind;
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
 
   AclCommand(AclKind kind, RequestScope scope) {
     super(scope);
@@ -26,13 +24,7 @@ abstract class AclCommand extends ClientCommand {
   }
 
   final boolean isJson() {
-    return switch (format.text()) {
-      case "pretty" -> false;
-      case "json" -> true;
-      default ->
-          throw new CommandError(
-              "Invalid -format \"" + format.text() + "\": must be pretty or json");
-    };
+    return format.isJson();
   }
 
   final int show(JsonObject entry, boolean meta, Terminal terminal) {

@@ -6,12 +6,15 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul info`.
 public final class AgentInfo extends ClientCommand {
+  private final OutputFormat format = outputFormat();
+
   public AgentInfo() {
     super(RequestScope.AGENT);
   }
@@ -38,6 +41,9 @@ public final class AgentInfo extends ClientCommand {
     Object self = client.get("/v1/agent/self").sendOk().json();
     JsonObject stats =
         self instanceof JsonObject object ? object.object("Stats") : new JsonObject();
+    if (format.printed(stats, terminal)) {
+      return ExitCode.OK;
+    }
     for (String section : sorted(stats)) {
       terminal.print(section + ":");
       JsonObject facts = stats.object(section);

@@ -30,6 +30,17 @@ record Member(String name, String address, String status, JsonObject tags) {
         json.object("Tags"));
   }
 
+  JsonObject json() {
+    return new JsonObject()
+        .put("Name", name)
+        .put("Address", address)
+        .put("Status", status)
+        .put("Type", type())
+        .put("Build", build())
+        .put("Datacenter", tag("dc"))
+        .put("Tags", tags);
+  }
+
   String tag(String name) {
     return tags.text(name);
   }

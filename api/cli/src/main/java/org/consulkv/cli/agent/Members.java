@@ -6,10 +6,12 @@ import java.util.regex.Pattern;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.GoRegexp;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -35,6 +37,7 @@ public final class Members extends ClientCommand {
           .byDefault(".*");
   private final Flag wan =
       flags.toggle("wan", "Lists the WAN pool, which has the servers of all datacenters");
+  private final OutputFormat format = outputFormat();
 
   public Members() {
     super(RequestScope.AGENT);
@@ -77,11 +80,17 @@ public final class Members extends ClientCommand {
         members.add(member);
       }
     }
+    members.sort(Member.ORDER);
+    if (format.isJson()) {
+      OutputFormat.printJson(members.stream().map(Member::json).toList(), terminal);
+    } else if (!members.isEmpty()) {
+      String table = detailed.isOn() ? withTags(members) : withoutTags(members);
+      terminal.print(Color.statusColumn(table, "Status", terminal));
+    }
     if (members.isEmpty()) {
       return ExitCode.NO_MATCH;
     }
-    members.sort(Member.ORDER);
-    terminal.print(detailed.isOn() ? withTags(members) : withoutTags(members));
+
     return ExitCode.OK;
   }
 

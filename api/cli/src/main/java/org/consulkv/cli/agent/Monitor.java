@@ -11,6 +11,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptExitCode;
 import org.consulkv.cli.command.OutputClosed;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -24,6 +25,7 @@ public final class Monitor extends ClientCommand {
       flags
           .string("log-level", "LEVEL", "Lowest level to print: trace, debug, info, warn or error")
           .byDefault("INFO");
+  private final OutputFormat format = outputFormat();
 
   public Monitor() {
     super(RequestScope.AGENT);
@@ -49,7 +51,7 @@ public final class Monitor extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Request request = client.get("/v1/agent/monitor").param("loglevel", logLevel.text());
-    if (logJson.isOn()) {
+    if (isJson()) {
       request.param("logjson", "true");
     }
     try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK);
@@ -84,5 +86,9 @@ public final class Monitor extends ClientCommand {
     } catch (IOException e) {
       return -1;
     }
+  }
+
+  private boolean isJson() {
+    return format.isJson() || logJson.isOn();
   }
 }

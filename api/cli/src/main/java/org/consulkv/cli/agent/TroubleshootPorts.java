@@ -3,17 +3,21 @@ package org.consulkv.cli.agent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
 
 /// `consul troubleshoot ports`.
 public final class TroubleshootPorts extends Command {
   private static final int TIMEOUT_MILLIS = 5000;
+  private static final String OPEN = "is open.";
 
   private final Flag host =
       flags.string("host", "HOST", "Name or address of the machine").byDefault("127.0.0.1");
@@ -21,6 +25,7 @@ public final class TroubleshootPorts extends Command {
       flags
           .string("ports", "LIST", "Ports to try, separated by commas")
           .byDefault("8300,8301,8302,8500,8501,8600");
+  private final OutputFormat format = outputFormat();
 
   @Override
   public CommandHelp describe() {
@@ -43,9 +48,21 @@ public final class TroubleshootPorts extends Command {
         return terminal.fail("Invalid -ports: \"" + port + "\" is not a port");
       }
     }
+    List<JsonObject> results = new ArrayList<>();
     for (String port : list) {
-      terminal.print(
-          "TCP: Port " + port + " on " + host.text() + " " + probe(Integer.parseInt(port)));
+      int number = Integer.parseInt(port);
+      String result = probe(number);
+      results.add(
+          new JsonObject()
+              .put("Host", host.text())
+              .put("Port", number)
+              .put("Open", result.equals(OPEN)));
+      if (!format.isJson()) {
+        terminal.print("TCP: Port " + port + " on " + host.text() + " " + result);
+      }
+    }
+    if (format.isJson()) {
+      OutputFormat.printJson(results, terminal);
     }
     return ExitCode.OK;
   }
@@ -57,7 +74,7 @@ public final class TroubleshootPorts extends Command {
     }
     try (var socket = new Socket()) {
       socket.connect(address, TIMEOUT_MILLIS);
-      return "is open.";
+      return OPEN;
     } catch (IOException e) {
       return "is closed or unreachable: " + e.getMessage();
     }

@@ -6,6 +6,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -13,8 +14,7 @@ import org.consulkv.cli.flag.Flag;
 /// `consul version`, also `consul -v` and `consul --version`.
 public final class Version extends Command {
   private final ProgramVersion version;
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
   private final Flag brief =
       flags.toggle("short", "Omits the product's name, release and commit from the text");
 
@@ -34,14 +34,13 @@ public final class Version extends Command {
   }
 
   @Override
+  protected boolean hasRecordedFormatError() {
+    return true;
+  }
+
+  @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    switch (format.text()) {
-      case "pretty" -> terminal.print(pretty());
-      case "json" -> terminal.print(json());
-      default -> {
-        return terminal.fail("Unknown format: " + format.text());
-      }
-    }
+    terminal.print(format.isJson() ? json() : pretty());
     return ExitCode.OK;
   }
 

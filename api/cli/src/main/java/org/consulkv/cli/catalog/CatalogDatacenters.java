@@ -5,12 +5,15 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul catalog datacenters`.
 public final class CatalogDatacenters extends ClientCommand {
+  private final OutputFormat format = outputFormat();
+
   public CatalogDatacenters() {
     super(RequestScope.DATACENTER);
   }
@@ -36,6 +39,9 @@ public final class CatalogDatacenters extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     refuseArguments(arguments);
     Object names = client.get("/v1/catalog/datacenters").sendOk().json();
+    if (format.printed(JsonObject.listOf(names), terminal)) {
+      return ExitCode.OK;
+    }
     for (Object name : JsonObject.listOf(names)) {
       terminal.print(JsonObject.textOf(name));
     }

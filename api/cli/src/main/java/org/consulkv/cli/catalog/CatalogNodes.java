@@ -11,6 +11,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -31,6 +32,7 @@ public final class CatalogNodes extends ClientCommand {
       flags.list("node-meta", "KEY=VALUE", "Keeps only nodes with this metadata");
   private final Flag service =
       flags.string("service", "NAME", "Lists the node of each instance of this service");
+  private final OutputFormat format = outputFormat();
 
   public CatalogNodes() {
     super(RequestScope.DATACENTER);
@@ -70,12 +72,15 @@ public final class CatalogNodes extends ClientCommand {
       request.param("filter", filter.text());
     }
     List<JsonObject> nodes = new ArrayList<>(JsonObject.objectsOf(request.sendOk().json()));
-    if (nodes.isEmpty()) {
+    if (nodes.isEmpty() && !format.isJson()) {
       terminal.error("No nodes match the given query - try expanding your search.");
       return ExitCode.OK;
     }
     if (near.text().isEmpty()) {
       nodes.sort(Comparator.comparing((JsonObject node) -> node.text("Node")));
+    }
+    if (format.printed(nodes, terminal)) {
+      return ExitCode.OK;
     }
     terminal.print(detailed.isOn() ? detailedTable(nodes, byService) : shortTable(nodes));
     return ExitCode.OK;

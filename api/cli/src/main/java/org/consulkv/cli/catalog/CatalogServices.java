@@ -12,6 +12,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -26,6 +27,7 @@ public final class CatalogServices extends ClientCommand {
           "KEY=VALUE",
           "Considers only nodes with this metadata; no effect with -node");
   private final Flag tags = flags.toggle("tags", "Adds the tags of all instances to each name");
+  private final OutputFormat format = outputFormat();
 
   public CatalogServices() {
     super(RequestScope.NAMESPACE);
@@ -51,6 +53,12 @@ public final class CatalogServices extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     refuseArguments(arguments);
     Map<String, Set<String>> found = node.text().isEmpty() ? inCatalog(client) : onNode(client);
+    if (format.isJson()) {
+      var services = new JsonObject();
+      found.forEach((name, all) -> services.put(name, List.copyOf(all)));
+      OutputFormat.printJson(services, terminal);
+      return ExitCode.OK;
+    }
     if (found.isEmpty()) {
       terminal.error("No services match the given query - try expanding your search.");
       return ExitCode.OK;

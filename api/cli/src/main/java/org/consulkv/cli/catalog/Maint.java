@@ -1,5 +1,6 @@
 package org.consulkv.cli.catalog;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -9,6 +10,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -28,6 +30,7 @@ public final class Maint extends ClientCommand {
       flags.string("reason", "TEXT", "With -enable, a note that the check shows");
   private final Flag service =
       flags.string("service", "ID", "Applies to this instance instead of the whole node");
+  private final OutputFormat format = outputFormat();
 
   public Maint() {
     super(RequestScope.AGENT);
@@ -106,16 +109,17 @@ public final class Maint extends ClientCommand {
             : "/v1/agent/service/maintenance/" + PercentEncoding.segment(service.text()));
   }
 
-  private static int show(Client client, Terminal terminal) {
+  private int show(Client client, Terminal terminal) {
     Object self = client.get("/v1/agent/self").sendOk().json();
     Object checks = client.get("/v1/agent/checks").sendOk().json();
+    List<JsonObject> found = new ArrayList<>();
     if (checks instanceof JsonObject all) {
       String name = self instanceof JsonObject o ? o.object("Config").text("NodeName") : "";
       for (String id : all.names()) {
-        print(name, id, all.object(id), terminal);
+        found.add(all.object(id).put("Node", name).put("CheckID", id));
       }
     }
-    return ExitCode.OK;
+    return print(found, terminal);
   }
 
   private int showNode(Client client, Terminal terminal) {
@@ -125,23 +129,27 @@ public final class Maint extends ClientCommand {
           "Node " + Quoting.go(node.text()) + " does not exist, or the token may not read it");
     }
     String path = "/v1/health/node/" + PercentEncoding.segment(found.object("Node").text("Node"));
-    if (client.get(path).sendOk().json() instanceof List<?> checks) {
-      for (Object one : checks) {
-        if (one instanceof JsonObject check) {
-          print(check.text("Node"), check.text("CheckID"), check, terminal);
-        }
-      }
-    }
-    return ExitCode.OK;
+    return print(JsonObject.objectsOf(client.get(path).sendOk().json()), terminal);
   }
 
-  /// Prints nothing unless the check is one of maintenance mode.
-  private static void print(String nodeName, String id, JsonObject check, Terminal terminal) {
-    String why = "\n  Reason: " + check.text("Notes") + "\n";
-    if (id.equals(NODE_CHECK)) {
-      terminal.print("Node:\n  Name:   " + nodeName + why);
-    } else if (id.startsWith(SERVICE_CHECK)) {
-      terminal.print("Service:\n  ID:     " + check.text("ServiceID") + why);
+  /// Prints those of the checks that stand for maintenance mode.
+  private int print(List<JsonObject> checks, Terminal terminal) {
+    List<JsonObject> shown =
+        checks.stream()
+            .filter(check ->
+                check.text("CheckID").equals(NODE_CHECK)
+                    || check.text("CheckID").startsWith(SERVICE_CHECK))
+            .toList();
+    if (format.printed(shown, terminal)) {
+      return ExitCode.OK;
     }
+    for (JsonObject check : shown) {
+      String subject =
+          check.text("CheckID").equals(NODE_CHECK)
+              ? "Node:\n  Name:   " + check.text("Node")
+              : "Service:\n  ID:     " + check.text("ServiceID");
+      terminal.print(subject + "\n  Reason: " + check.text("Notes") + "\n");
+    }
+    return ExitCode.OK;
   }
 }

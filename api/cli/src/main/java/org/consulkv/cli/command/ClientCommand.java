@@ -45,6 +45,11 @@ public abstract class ClientCommand extends Command {
     Advice.onHiddenResults(client, clientFlags.options()).forEach(terminal::hint);
   }
 
+  /// Returns a client for the flags that were parsed, without running the command.
+  public final Client client(Terminal terminal) {
+    return new Client(clientFlags.config(terminal));
+  }
+
   /// Marks the flags as unused that applied to no request so far. These include a flag whose query
   /// parameter of the same name the agent has ignored.
   protected final void recordUse(Client client) {

@@ -7,6 +7,7 @@ import java.util.Set;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.OptionOrder;
+import org.jspecify.annotations.Nullable;
 
 /// A command with its flags and help. The constructor declares the flags. An object runs only once.
 ///
@@ -15,6 +16,29 @@ public abstract class Command {
   protected final FlagSet flags = new FlagSet();
   private final Set<String> reportedFlags = new HashSet<>();
   private List<String> correctedOrder = List.of();
+
+  private @Nullable OutputFormat declaredFormat;
+
+  /// Declares `-format`, whose value is checked before the command runs.
+  protected final OutputFormat outputFormat() {
+    return declareFormat("pretty", "Prints text (pretty) or JSON (json)");
+  }
+
+  /// Declares `-format` for a command that always prints JSON.
+  protected final void acceptJsonFormat() {
+    var _ = declareFormat("json", "Only json, which this command always prints");
+  }
+
+  private OutputFormat declareFormat(String byDefault, String description) {
+    declaredFormat =
+        new OutputFormat(flags.string("format", "FORMAT", description).byDefault(byDefault));
+    return declaredFormat;
+  }
+
+  /// Whether the error for an unknown `-format` is exactly Consul's, without the valid formats.
+  protected boolean hasRecordedFormatError() {
+    return false;
+  }
 
   /// The part of the help that is not derived from the flags.
   public abstract CommandHelp describe();
@@ -46,6 +70,11 @@ public abstract class Command {
   }
 
   private int runAndReport(List<String> rest, Terminal terminal) {
+    String formatError =
+        declaredFormat == null ? "" : declaredFormat.error(!hasRecordedFormatError());
+    if (!formatError.isEmpty()) {
+      return terminal.fail(formatError);
+    }
     try {
       int status = run(rest, terminal);
       if (status == 0) {

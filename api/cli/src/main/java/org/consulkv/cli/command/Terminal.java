@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ public final class Terminal {
   private final Hints hints = new Hints();
   private final @Nullable Duration progressDelay;
   private @Nullable Progress progress;
+  private boolean screen;
 
   /// Creates a terminal that shows no progress.
   public Terminal(
@@ -73,6 +75,55 @@ public final class Terminal {
   public Progress progress() {
     progress = Progress.start(err, progressDelay);
     return progress;
+  }
+
+  /// Declares whether standard output is a terminal, and not a pipe or file.
+  public void setScreen(boolean screen) {
+    this.screen = screen;
+  }
+
+  public boolean isScreen() {
+    return screen;
+  }
+
+  /// Prints bytes unchanged on standard output, without a line break.
+  public void printRaw(byte[] bytes) {
+    try {
+      out.write(bytes);
+      out.flush();
+    } catch (IOException e) {
+      throw new OutputClosed();
+    }
+  }
+
+  /// Prints stored data and a line break: unchanged, unless it would control a terminal.
+  public void printData(byte[] data) {
+    if (screen) {
+      printData(new String(data, StandardCharsets.UTF_8));
+    } else {
+      print(data);
+    }
+  }
+
+  public void printData(String data) {
+    print(harmless(data));
+  }
+
+  /// On a terminal, escapes control characters as JSON does, except tabs and line breaks.
+  public String harmless(String data) {
+    if (!screen) {
+      return data;
+    }
+    var text = new StringBuilder(data.length());
+    for (int i = 0; i < data.length(); i++) {
+      char c = data.charAt(i);
+      if (!Character.isISOControl(c) || c == '\n' || c == '\t' || data.startsWith("\r\n", i)) {
+        text.append(c);
+      } else {
+        text.append("\\u").append(HexFormat.of().toHexDigits(c));
+      }
+    }
+    return text.toString();
   }
 
   /// Prints a line on standard output.

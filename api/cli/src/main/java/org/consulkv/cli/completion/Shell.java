@@ -7,7 +7,8 @@ enum Shell {
       "bash",
       """
       _consul() {
-        COMPREPLY=($(COMP_LINE=${COMP_LINE:0:COMP_POINT} "${1/#\\~/$HOME}" 2>/dev/null))
+        COMPREPLY=($(COMP_LINE=${COMP_LINE:0:COMP_POINT} "${1/#\\~/$HOME}" consul "${@:2}" 2>/dev/null))
+        if [[ ${COMPREPLY[0]-} == */ ]]; then compopt -o nospace 2>/dev/null || :; fi
       }
       complete -o default -F _consul consul\
       """),
@@ -18,7 +19,9 @@ enum Shell {
         local -a found
         found=(${(f)"$(COMP_LINE="${words[1,CURRENT-1]} $PREFIX" ${~words[1]} 2>/dev/null)"})
         if (( $#found )); then
-          compadd -a found
+          compadd -- ${found:#*/}
+          compadd -S '' -- ${(M)found:#*/}
+          return 0
         else
           compset -P 1 '-*='
           _files

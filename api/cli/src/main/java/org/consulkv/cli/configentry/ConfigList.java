@@ -7,6 +7,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -18,6 +19,7 @@ public final class ConfigList extends ClientCommand {
       flags.string("kind", "KIND", "Kind to list, such as service-defaults; required");
   private final Flag filter =
       flags.string("filter", "EXPRESSION", "Lists only the entries that match");
+  private final OutputFormat format = outputFormat();
 
   public ConfigList() {
     super(RequestScope.NAMESPACE);
@@ -47,6 +49,9 @@ public final class ConfigList extends ClientCommand {
       request.param("filter", filter.text());
     }
     Object entries = request.sendOk().json();
+    if (format.printed(JsonObject.objectsOf(entries), terminal)) {
+      return ExitCode.OK;
+    }
     for (JsonObject entry : JsonObject.objectsOf(entries)) {
       terminal.print(entry.text(entry.has("Name") ? "Name" : "Kind"));
     }

@@ -16,6 +16,7 @@ public final class ConfigRead extends ClientCommand {
 
   public ConfigRead() {
     super(RequestScope.NAMESPACE);
+    acceptJsonFormat();
   }
 
   @Override

@@ -14,6 +14,7 @@ final class CaGetConfig extends ClientCommand {
 
   CaGetConfig() {
     super(RequestScope.DATACENTER);
+    acceptJsonFormat();
   }
 
   @Override

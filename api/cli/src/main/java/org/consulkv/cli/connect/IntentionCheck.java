@@ -7,11 +7,14 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
 
 /// `consul intention check`.
 final class IntentionCheck extends ClientCommand {
+  private final OutputFormat format = outputFormat();
 
   IntentionCheck() {
     super(RequestScope.NAMESPACE);
@@ -47,7 +50,8 @@ final class IntentionCheck extends ClientCommand {
               .param("source", arguments.getFirst())
               .param("destination", arguments.getLast());
       boolean allowed = ConnectCommands.object(request.sendOk().json()).isTrue("Allowed");
-      terminal.print(allowed ? "Allowed" : "Denied");
+      format.print(
+          new JsonObject().put("Allowed", allowed), allowed ? "Allowed" : "Denied", terminal);
       return allowed ? ExitCode.OK : ExitCode.FAILED;
     } catch (ClientError e) {
       terminal.error(failure() + ": " + e.text());

@@ -11,12 +11,14 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul intention get`.
 final class IntentionGet extends ClientCommand {
+  private final OutputFormat format = outputFormat();
 
   IntentionGet() {
     super(RequestScope.NAMESPACE);
@@ -43,6 +45,9 @@ final class IntentionGet extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     JsonObject intention =
         ConnectCommands.object(Intentions.one(client, "GET", arguments).sendOk().json());
+    if (format.printed(intention, terminal)) {
+      return ExitCode.OK;
+    }
     Columns rows =
         new Columns()
             .row("Source:", intention.text("SourceName"))

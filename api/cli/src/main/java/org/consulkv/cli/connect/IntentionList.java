@@ -6,12 +6,14 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul intention list`.
 final class IntentionList extends ClientCommand {
+  private final OutputFormat format = outputFormat();
 
   IntentionList() {
     super(RequestScope.NAMESPACE);
@@ -37,6 +39,9 @@ final class IntentionList extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     refuseArguments(arguments);
     List<JsonObject> all = JsonObject.objectsOf(client.get(Intentions.PATH).sendOk().json());
+    if (format.printed(all, terminal)) {
+      return all.isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
+    }
     if (all.isEmpty()) {
       terminal.error("There are no intentions.");
       return ExitCode.NO_MATCH;

@@ -6,6 +6,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -17,6 +18,7 @@ final class IntentionMatch extends ClientCommand {
       flags.toggle(
           "destination", "For connections to SERVICE, which is also the effect without -source");
   private final Flag source = flags.toggle("source", "For connections from SERVICE");
+  private final OutputFormat format = outputFormat();
 
   IntentionMatch() {
     super(RequestScope.NAMESPACE);
@@ -53,7 +55,11 @@ final class IntentionMatch extends ClientCommand {
             .get(Intentions.PATH + "/match")
             .param("by", source.isOn() ? "source" : "destination")
             .param("name", name);
-    for (JsonObject intention : ConnectCommands.object(request.sendOk().json()).objects(name)) {
+    List<JsonObject> matches = ConnectCommands.object(request.sendOk().json()).objects(name);
+    if (format.printed(matches, terminal)) {
+      return ExitCode.OK;
+    }
+    for (JsonObject intention : matches) {
       terminal.print(Intentions.describe(intention));
     }
     return ExitCode.OK;

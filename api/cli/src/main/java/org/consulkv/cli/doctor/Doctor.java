@@ -7,8 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -19,8 +21,7 @@ public final class Doctor extends ClientCommand {
   /// Longer than an agent waits for servers, so that its own explanation arrives.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
   private final Flag ignore =
       flags.list("ignore", "ID", "Leaves out a kind of finding, such as no-recent-snapshot");
 
@@ -57,15 +58,14 @@ public final class Doctor extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     refuseArguments(arguments);
-    if (!List.of("pretty", "json").contains(format.text())) {
-      return terminal.fail("Error! -format must be pretty or json");
-    }
     var report = new Report(ignored());
     new Examination(client.withTimeout(TIMEOUT), report)
         .run()
         .ifPresent(facts -> new Diagnosis(facts, report).run());
     terminal.print(
-        format.text().equals("json") ? JsonWriter.indented(report.json(), "    ") : report.text());
+        format.isJson()
+            ? JsonWriter.indented(report.json(), "    ")
+            : Color.report(report.text(), terminal));
     return report.exitCode();
   }
 

@@ -8,6 +8,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -39,6 +40,7 @@ public final class Keyring extends ClientCommand {
           "remove", "KEY", "Deletes a key from all members; it must not be the primary key");
   private final Flag use =
       flags.string("use", "KEY", "Makes an installed key the primary key of all members");
+  private final OutputFormat format = outputFormat();
 
   public Keyring() {
     super(RequestScope.AGENT);
@@ -86,7 +88,9 @@ public final class Keyring extends ClientCommand {
           "Error validating local-only: local-only can only be set for list requests");
     }
     if (list.isOn() || listPrimary.isOn()) {
-      terminal.print("==> Gathering installed encryption keys...");
+      if (!format.isJson()) {
+        terminal.print("==> Gathering installed encryption keys...");
+      }
       return show(client, terminal);
     }
     return change(client, terminal);
@@ -127,6 +131,9 @@ public final class Keyring extends ClientCommand {
       rings = request.sendOk().json();
     } catch (ClientError e) {
       return terminal.fail("error: " + e.text());
+    }
+    if (format.printed(JsonObject.objectsOf(rings), terminal)) {
+      return ExitCode.OK;
     }
     for (JsonObject ring : JsonObject.objectsOf(rings)) {
       String pool =

@@ -8,15 +8,18 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul rtt`.
 public final class Rtt extends ClientCommand {
   private final Flag wan =
       flags.toggle("wan", "Compares servers in the WAN pool, named NODE.DATACENTER");
+  private final OutputFormat format = outputFormat();
 
   public Rtt() {
     super(RequestScope.AGENT);
@@ -49,6 +52,12 @@ public final class Rtt extends ClientCommand {
     String second = arguments.size() > 1 ? arguments.get(1) : self(client);
     Coordinate from = wan.isOn() ? inWan(client, first) : inLan(client, first);
     Coordinate to = wan.isOn() ? inWan(client, second) : inLan(client, second);
+    var millis = new JsonNumber(String.format(Locale.ROOT, "%.3f", from.secondsTo(to) * 1000));
+    JsonObject json =
+        new JsonObject().put("From", first).put("To", second).put("Milliseconds", millis);
+    if (format.printed(json, terminal)) {
+      return ExitCode.OK;
+    }
     terminal.print(
         String.format(
             Locale.ROOT,

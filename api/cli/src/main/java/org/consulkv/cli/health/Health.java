@@ -10,8 +10,10 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -27,8 +29,7 @@ public final class Health extends ClientCommand {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final Flag all = flags.toggle("all", "Also lists the checks that pass");
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
   private final Flag watch =
       flags.toggle("watch", "Keeps running, and prints the result again when it changes");
 
@@ -77,9 +78,6 @@ public final class Health extends ClientCommand {
     if (arguments.size() > 1) {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
-    if (!List.of("pretty", "json").contains(format.text())) {
-      return terminal.fail("Error! -format must be pretty or json");
-    }
     if (arguments.contains("")) {
       return terminal.fail("Error! SERVICE must not be empty");
     }
@@ -95,7 +93,10 @@ public final class Health extends ClientCommand {
       return terminal.fail(notFound(service));
     }
     HealthReport report = report(result, service);
-    terminal.print(isJson() ? JsonWriter.indented(report.shown(), "    ") : report.text());
+    terminal.print(
+        isJson()
+            ? JsonWriter.indented(report.shown(), "    ")
+            : Color.report(report.text(), terminal));
     return report.worst().exitCode();
   }
 
@@ -146,7 +147,7 @@ public final class Health extends ClientCommand {
   }
 
   private boolean isJson() {
-    return format.text().equals("json");
+    return format.isJson();
   }
 
   private HealthReport report(Result result, String service) {
@@ -172,7 +173,7 @@ public final class Health extends ClientCommand {
         if (result.isEmpty()) {
           terminal.error(notFound(service));
         } else {
-          terminal.print(isJson() ? json : report.text() + "\n");
+          terminal.print(isJson() ? json : Color.report(report.text(), terminal) + "\n");
         }
       }
     } catch (InterruptedException e) {

@@ -3,25 +3,34 @@ package org.consulkv.cli.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// `consul kv diff`.
 public final class KvDiff extends ClientCommand {
-  private final Flag from = flags.string("from", "POINT", "Point of the old values; required");
+  private final Flag from =
+      flags.string(
+          "from", "POINT", "Point of the old values; without it, the last change is shown");
   private final Flag to = flags.string("to", "POINT", "Point of the new values").byDefault("now");
   private final Flag recurse =
       flags.toggle("recurse", "Compares all keys that start with KEY, which may then be omitted");
+  private final OutputFormat format = outputFormat();
 
   public KvDiff() {
     super(RequestScope.NAMESPACE);
@@ -30,8 +39,8 @@ public final class KvDiff extends ClientCommand {
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
-        "consul kv diff -from=POINT [options] [KEY]",
-        "Compares values at two points in the history",
+        "consul kv diff [options] [KEY]",
+        "Shows the last change, or compares two points in the history",
         """
         Prints removed lines after "-" and added lines after "+". Binary values appear
         in Base64. The exit status is 0 whether or not there are differences.
@@ -39,6 +48,7 @@ public final class KvDiff extends ClientCommand {
         A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
         The servers need kv_history, which -dev enables.
         """,
+        "consul kv diff app/color",
         "consul kv diff -from=5m app/color",
         "consul kv diff -recurse -from=2026-01-31T08:00:00Z app/");
   }
@@ -51,35 +61,29 @@ public final class KvDiff extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, recurse.isOn());
-    if (!from.isSet()) {
-      return terminal.fail("Error! Missing -from");
+    if (!from.isSet() && to.isSet()) {
+      return terminal.fail("Error! Missing -from: add it, or remove -to to see the last change");
     }
-    try (Response earlier = read(client, key, from.text());
-        Response later = read(client, key, to.text())) {
-      compareAll(earlier, later, terminal);
+    String start = from.text();
+    String end = to.text();
+    if (!from.isSet()) {
+      long last = LastChange.index(client, key, recurse.isOn());
+      start = Long.toString(last - 1);
+      end = Long.toString(last);
+    }
+    try (Response earlier = read(client, key, start);
+        Response later = read(client, key, end)) {
+      var differences = new Differences(earlier, later);
+      if (!format.printed(differences, terminal)) {
+        if (!from.isSet() && !differences.hasNext()) {
+          terminal.error(
+              "The last change kept the values, as a lock does. Pass an index of"
+                  + " \"consul kv history\" to -from.");
+        }
+        differences.forEachRemaining(difference -> print(difference, terminal));
+      }
     }
     return ExitCode.OK;
-  }
-
-  /// Both lists are in the order of the keys' bytes.
-  private static void compareAll(Response earlier, Response later, Terminal terminal) {
-    KvPair after = KvPair.next(later);
-    for (KvPair before = KvPair.next(earlier); before != null; before = KvPair.next(earlier)) {
-      byte[] key = before.key().getBytes(UTF_8);
-      while (after != null && Arrays.compareUnsigned(after.key().getBytes(UTF_8), key) < 0) {
-        compare(after.key(), null, after, terminal);
-        after = KvPair.next(later);
-      }
-      if (after != null && after.key().equals(before.key())) {
-        compare(before.key(), before, after, terminal);
-        after = KvPair.next(later);
-      } else {
-        compare(before.key(), before, null, terminal);
-      }
-    }
-    for (; after != null; after = KvPair.next(later)) {
-      compare(after.key(), null, after, terminal);
-    }
   }
 
   private Response read(Client client, String key, String point) {
@@ -90,32 +94,88 @@ public final class KvDiff extends ClientCommand {
     return KvPair.orExplained(request.send()).downloaded();
   }
 
-  private static void compare(
-      String key, @Nullable KvPair before, @Nullable KvPair after, Terminal terminal) {
-    long oldFlags = before == null ? 0 : before.flags();
-    long newFlags = after == null ? 0 : after.flags();
-    if (before != null
-        && after != null
-        && oldFlags == newFlags
-        && before.base64().equals(after.base64())) {
-      return;
-    }
-    terminal.print("--- " + label(key, before));
-    terminal.print("+++ " + label(key, after));
-    if (oldFlags != newFlags) {
+  private static void print(JsonObject difference, Terminal terminal) {
+    JsonObject before = difference.object("Old");
+    JsonObject after = difference.object("New");
+    String key = difference.text("Key");
+    terminal.printData("--- " + label(key, before));
+    terminal.printData("+++ " + label(key, after));
+    if (before.number("Flags") != after.number("Flags")) {
       terminal.print(
-          "flags " + Long.toUnsignedString(oldFlags) + " -> " + Long.toUnsignedString(newFlags));
+          "flags "
+              + Long.toUnsignedString(before.number("Flags"))
+              + " -> "
+              + Long.toUnsignedString(after.number("Flags")));
     }
     for (String line : LineDiff.ofValues(value(before), value(after))) {
-      terminal.print(line);
+      Color color = line.startsWith("+") ? Color.GREEN : Color.RED;
+      terminal.print(color.paint(terminal.harmless(line), terminal));
     }
   }
 
-  private static String label(String key, @Nullable KvPair pair) {
-    return key + (pair == null ? " (missing)" : "@" + pair.modifyIndex());
+  private static String label(String key, JsonObject version) {
+    return key + (version.has("Value") ? "@" + version.number("ModifyIndex") : " (missing)");
   }
 
-  private static byte[] value(@Nullable KvPair pair) {
-    return pair == null ? new byte[0] : pair.value();
+  private static byte[] value(JsonObject version) {
+    return Base64.getDecoder().decode(version.text("Value"));
+  }
+
+  /// Merges two lists that are in the order of the keys' bytes, and returns the keys that differ.
+  ///
+  /// Threading: confined to one thread.
+  private static final class Differences implements Iterator<JsonObject> {
+    private final Response earlier;
+    private final Response later;
+    private @Nullable KvPair before;
+    private @Nullable KvPair after;
+
+    Differences(Response earlier, Response later) {
+      this.earlier = earlier;
+      this.later = later;
+      before = KvPair.next(earlier);
+      after = KvPair.next(later);
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (before != null
+          && after != null
+          && before.key().equals(after.key())
+          && before.flags() == after.flags()
+          && before.base64().equals(after.base64())) {
+        before = KvPair.next(earlier);
+        after = KvPair.next(later);
+      }
+      return before != null || after != null;
+    }
+
+    @Override
+    public JsonObject next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      int order =
+          before == null || after == null
+              ? 0
+              : Arrays.compareUnsigned(before.key().getBytes(UTF_8), after.key().getBytes(UTF_8));
+      JsonObject difference = new JsonObject().put("Key", "").put("Old", null).put("New", null);
+      if (before != null && order <= 0) {
+        difference.put("Key", before.key()).put("Old", version(before));
+        before = KvPair.next(earlier);
+      }
+      if (after != null && order >= 0) {
+        difference.put("Key", after.key()).put("New", version(after));
+        after = KvPair.next(later);
+      }
+      return difference;
+    }
+
+    private static JsonObject version(KvPair pair) {
+      return new JsonObject()
+          .put("Value", pair.base64())
+          .put("Flags", pair.flags())
+          .put("ModifyIndex", pair.modifyIndex());
+    }
   }
 }

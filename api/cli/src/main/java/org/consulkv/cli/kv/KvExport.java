@@ -24,6 +24,7 @@ public final class KvExport extends ClientCommand {
 
   public KvExport() {
     super(RequestScope.NAMESPACE);
+    acceptJsonFormat();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.consulkv.cli.kv;
 
+import java.util.Iterator;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
@@ -8,6 +9,7 @@ import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -35,6 +37,8 @@ public final class KvGet extends ClientCommand {
       flags.toggle("ttl", "Prints the remaining lifetime instead of the value");
   private final Flag passing =
       flags.toggle("passing", "Treats keys as missing unless all their checks pass");
+  private final Flag raw =
+      flags.toggle("raw", "Prints exactly the bytes of the value, without a final line break");
   private final Flag count = flags.toggle("count", "Prints only the number of results");
 
   /// They are sent as parameters of the same name.
@@ -46,6 +50,8 @@ public final class KvGet extends ClientCommand {
           flags.string(
               "limit", "N", "Stops after N results, and prints a cursor on standard error"),
           flags.string("cursor", "CURSOR", "Continues a list that -limit has cut off"));
+
+  private final OutputFormat format = outputFormat();
 
   public KvGet() {
     super(RequestScope.NAMESPACE);
@@ -59,12 +65,13 @@ public final class KvGet extends ClientCommand {
         """
         With -keys or -recurse, KEY is a prefix and may be omitted. Only then can you
         use -count, -cursor, -depth, -filter and -limit. A missing key is an error; a
-        prefix without keys is not.
+        prefix without keys is not. JSON has the values in Base64, as the HTTP API.
 
         A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
         Reading the past needs kv_history on the servers, which -dev enables.
         """,
         "consul kv get app/color",
+        "consul kv get -raw app/logo > logo.png",
         "consul kv get -keys app/",
         "consul kv get -recurse -passing backends/",
         "consul kv get -recurse -filter='Size > 1024' -limit=20 app/");
@@ -83,6 +90,11 @@ public final class KvGet extends ClientCommand {
     }
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key));
     boolean list = keys.isOn() || recurse.isOn();
+    if (raw.isOn() && (list || detailed.isOn() || base64.isOn() || ttl.isOn() || format.isJson())) {
+      return terminal.fail(
+          "Error! -raw prints one value as it is: remove it, or -keys, -recurse, -detailed,"
+              + " -base64, -ttl and -format");
+    }
     if (!list && hasListFlags()) {
       return terminal.fail(
           "Error! -filter, -depth, -count, -limit and -cursor require -keys or -recurse");
@@ -109,6 +121,9 @@ public final class KvGet extends ClientCommand {
     }
     if (count.isOn()) {
       return printCount(request, terminal);
+    }
+    if (format.isJson()) {
+      return printJson(request, key, terminal);
     }
     if (keys.isOn()) {
       return printKeys(request, terminal);
@@ -143,7 +158,7 @@ public final class KvGet extends ClientCommand {
     if (!(request.sendOk().json() instanceof JsonObject result)) {
       return terminal.fail("Error! The servers do not support -count");
     }
-    terminal.print(Long.toString(result.number("Count")));
+    format.print(result, Long.toString(result.number("Count")), terminal);
     return ExitCode.OK;
   }
 
@@ -156,7 +171,7 @@ public final class KvGet extends ClientCommand {
     if (remaining.isEmpty()) {
       return terminal.fail("Error! Key has no TTL: " + key);
     }
-    terminal.print(remaining);
+    format.print(new JsonObject().put("Key", key).put("ExpiresIn", remaining), remaining, terminal);
     return ExitCode.OK;
   }
 
@@ -169,11 +184,29 @@ public final class KvGet extends ClientCommand {
     return ExitCode.FAILED;
   }
 
+  private int printJson(Request request, String key, Terminal terminal) {
+    boolean list = keys.isOn() || recurse.isOn();
+    if (list) {
+      request.param(keys.isOn() ? "keys" : "recurse", "");
+    }
+    if (!keys.isOn() && detailed.isOn() && !at.isSet()) {
+      request.param("details", "");
+    }
+    try (Response response = send(request, terminal).downloaded()) {
+      Iterator<Object> entries = KvPair.elements(response);
+      if (!list && !entries.hasNext()) {
+        return missing(key, terminal);
+      }
+      OutputFormat.printJson(list ? entries : entries.next(), terminal);
+    }
+    return ExitCode.OK;
+  }
+
   private int printKeys(Request request, Terminal terminal) {
     try (Response response = send(request.param("keys", ""), terminal).downloaded()) {
       if (response.status() != KvPair.NOT_FOUND) {
         for (Object key = response.nextElement(); key != null; key = response.nextElement()) {
-          terminal.print(JsonObject.textOf(key));
+          terminal.printData(JsonObject.textOf(key));
         }
       }
     }
@@ -188,7 +221,7 @@ public final class KvGet extends ClientCommand {
           terminal.print("");
         }
         first = false;
-        terminal.print(
+        terminal.printData(
             detailed.isOn()
                 ? KvText.detailed(pair, base64.isOn())
                 : KvText.line(pair, base64.isOn()));
@@ -205,7 +238,11 @@ public final class KvGet extends ClientCommand {
     if (pair == null) {
       return missing(key, terminal);
     }
-    terminal.print(
+    if (raw.isOn()) {
+      terminal.printRaw(pair.value());
+      return ExitCode.OK;
+    }
+    terminal.printData(
         detailed.isOn() ? KvText.detailed(pair, base64.isOn()) : KvText.value(pair, base64.isOn()));
     return ExitCode.OK;
   }

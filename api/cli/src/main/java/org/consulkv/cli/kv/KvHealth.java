@@ -12,21 +12,20 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.health.HealthText;
 import org.consulkv.cli.health.Severity;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// `consul kv health`.
 public final class KvHealth extends ClientCommand {
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
 
   /// The worst status that was read so far.
   private Severity worst = Severity.PASSING;
@@ -59,9 +58,6 @@ public final class KvHealth extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String prefix = KeyArgument.of(arguments);
-    if (!List.of("pretty", "json").contains(format.text())) {
-      return terminal.fail("Error! -format must be pretty or json");
-    }
     try (Response response = list(client, prefix)) {
       if (response.status() == KvPair.NOT_FOUND) {
         return terminal.fail("Error! No key starts with: " + prefix);
@@ -70,10 +66,8 @@ public final class KvHealth extends ClientCommand {
           Stream.iterate(next(response), Objects::nonNull, _ -> next(response))
               .map(health -> Objects.requireNonNull(health))
               .iterator();
-      if (format.text().equals("json")) {
-        JsonWriter.print(keys, "    ", terminal::print);
-      } else {
-        terminal.print(table(keys));
+      if (!format.printed(keys, terminal)) {
+        terminal.print(Color.statusColumn(table(keys), "STATUS", terminal));
       }
     }
     return worst.exitCode();

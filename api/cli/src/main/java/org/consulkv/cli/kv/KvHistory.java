@@ -14,6 +14,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -28,6 +29,7 @@ public final class KvHistory extends ClientCommand {
       flags.toggle(
           "recurse",
           "Lists the changes of all keys that start with KEY, which may then be omitted");
+  private final OutputFormat format = outputFormat();
 
   public KvHistory() {
     super(RequestScope.NAMESPACE);
@@ -69,6 +71,9 @@ public final class KvHistory extends ClientCommand {
       return terminal.fail("Error! No history exists for: " + key);
     }
     List<JsonObject> versions = JsonObject.objectsOf(response.json());
+    if (format.printed(versions, terminal)) {
+      return ExitCode.OK;
+    }
     boolean hasMessages = versions.stream().anyMatch(it -> !it.text("Message").isEmpty());
     List<String> columns = new ArrayList<>(List.of("Index", "Time", "AccessorID"));
     if (recurse.isOn()) {
@@ -97,7 +102,8 @@ public final class KvHistory extends ClientCommand {
     return text.isEmpty() ? "-" : text;
   }
 
-  private static String preview(String base64) {
+  /// The start of a value, quoted, on one line.
+  static String preview(String base64) {
     byte[] value = Base64.getDecoder().decode(base64);
     String start = Quoting.go(new String(value, 0, Math.min(value.length, SHOWN_BYTES), UTF_8));
     return value.length > SHOWN_BYTES ? start + "... (" + value.length + " bytes)" : start;

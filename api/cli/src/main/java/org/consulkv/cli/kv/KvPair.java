@@ -1,6 +1,8 @@
 package org.consulkv.cli.kv;
 
 import java.util.Base64;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,29 @@ record KvPair(
   /// The decoded value.
   byte[] value() {
     return Base64.getDecoder().decode(base64);
+  }
+
+  /// The remaining elements of a response with the status 200 or 404, read on demand.
+  static Iterator<Object> elements(Response response) {
+    return new Iterator<>() {
+      private @Nullable Object ahead =
+          response.status() == NOT_FOUND ? null : response.nextElement();
+
+      @Override
+      public boolean hasNext() {
+        return ahead != null;
+      }
+
+      @Override
+      public Object next() {
+        Object element = ahead;
+        if (element == null) {
+          throw new NoSuchElementException();
+        }
+        ahead = response.nextElement();
+        return element;
+      }
+    };
   }
 
   /// Reads the next entry of a response with the status 200 or 404; null after the last one.

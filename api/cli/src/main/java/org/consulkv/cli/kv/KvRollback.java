@@ -1,6 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
+import java.util.StringJoiner;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -9,15 +10,18 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.json.JsonObject;
 
 /// `consul kv rollback`.
 public final class KvRollback extends ClientCommand {
   private final Flag at =
-      flags.string("at", "POINT", "Point whose values become current; required");
+      flags.string("at", "POINT", "Point whose values become current; without it, only a plan");
   private final Flag dryRun =
       flags.toggle("dry-run", "Only prints the plan, and exits with 2 if it has changes");
   private final Flag index =
@@ -25,6 +29,7 @@ public final class KvRollback extends ClientCommand {
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
   private final Flag recurse =
       flags.toggle("recurse", "Restores all keys that start with KEY, which may then be omitted");
+  private final OutputFormat format = outputFormat();
 
   public KvRollback() {
     super(RequestScope.NAMESPACE);
@@ -33,11 +38,14 @@ public final class KvRollback extends ClientCommand {
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
-        "consul kv rollback -at=POINT [options] [KEY]",
+        "consul kv rollback [options] [KEY]",
         "Restores former values from the history",
         """
         A single transaction brings back the values and flags of that point, and removes
         keys that were created later. Locks are not restored.
+
+        Without -at, nothing is written: the command prints the plan that undoes the
+        last change and the command that applies it, and exits as with -dry-run.
 
         The plan of -dry-run names the first 100 keys and counts all. To apply exactly
         that plan, use the -at and -index that it prints.
@@ -45,6 +53,7 @@ public final class KvRollback extends ClientCommand {
         A POINT is an index, a time in RFC 3339 format, an age such as 5m, or "now".
         The servers need kv_history, which -dev enables.
         """,
+        "consul kv rollback app/color",
         "consul kv rollback -at=42 app/color",
         "consul kv rollback -recurse -at=10m -dry-run app/",
         "consul kv rollback -recurse -at=2026-01-31T08:00:00Z app/");
@@ -58,14 +67,17 @@ public final class KvRollback extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, recurse.isOn());
-    if (!at.isSet()) {
-      return terminal.fail("Error! Missing -at");
+    if (!at.isSet() && index.isSet()) {
+      return terminal.fail("Error! Missing -at: add it, or remove -index to see a plan");
     }
     if (index.isSet() && (dryRun.isOn() || !index.text().matches("[1-9][0-9]*"))) {
       return terminal.fail("Error! -index needs a positive number, and excludes -dry-run");
     }
     String path = "/v1/kv-rollback/" + PercentEncoding.key(key);
-    Request request = (dryRun.isOn() ? client.get(path) : client.put(path)).param("at", at.text());
+    boolean planOnly = dryRun.isOn() || !at.isSet();
+    String point =
+        at.isSet() ? at.text() : Long.toString(LastChange.index(client, key, recurse.isOn()) - 1);
+    Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
     if (index.isSet()) {
       request.param("cas", index.text());
     }
@@ -75,8 +87,11 @@ public final class KvRollback extends ClientCommand {
     if (!(request.sendOk().json() instanceof JsonObject result)) {
       throw new ClientError("the response is not a JSON object");
     }
-    if (dryRun.isOn()) {
-      return printPlan(result, terminal);
+    if (format.printed(result, terminal)) {
+      return planOnly && !result.objects("Changes").isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
+    }
+    if (planOnly) {
+      return printPlan(result, key, terminal);
     }
     terminal.print(
         "Success! Rolled back "
@@ -89,7 +104,7 @@ public final class KvRollback extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private static int printPlan(JsonObject preview, Terminal terminal) {
+  private int printPlan(JsonObject preview, String key, Terminal terminal) {
     List<JsonObject> changes = preview.objects("Changes");
     if (changes.isEmpty()) {
       terminal.print("No changes at index " + preview.number("Index"));
@@ -110,8 +125,27 @@ public final class KvRollback extends ClientCommand {
       terminal.print("and " + (written + deleted - changes.size()) + " more");
     }
     terminal.print("Plan: " + written + " to write, " + deleted + " to delete");
-    terminal.print(
-        "To apply it, use -at=" + preview.number("At") + " -index=" + preview.number("Index"));
+    String options = "-at=" + preview.number("At") + " -index=" + preview.number("Index");
+    terminal.print(at.isSet() ? "To apply it, use " + options : instruction(options, key));
     return ExitCode.NO_MATCH;
+  }
+
+  /// Repeats the options that select the keys and the cluster, but not a token.
+  private String instruction(String options, String key) {
+    var line = new StringJoiner(" ").add("consul kv rollback");
+    String token = "";
+    for (FlagSet.Given given : flags.given()) {
+      String name = given.flag().name();
+      if (name.equals("token")) {
+        token = " with your -token";
+      } else if (given.flag().section().equals(FlagSet.COMMON) && !name.equals("stale")) {
+        line.add(ShellWords.quote("-" + name + "=" + given.value()));
+      }
+    }
+    line.add(recurse.isOn() ? "-recurse " + options : options);
+    if (!key.isEmpty()) {
+      line.add((key.startsWith("-") ? "-- " : "") + ShellWords.quote(key));
+    }
+    return "Nothing was changed. To apply the plan, run" + token + ":\n  " + line;
   }
 }

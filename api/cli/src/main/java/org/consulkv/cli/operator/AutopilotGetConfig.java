@@ -6,6 +6,7 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
@@ -19,6 +20,7 @@ public final class AutopilotGetConfig extends ClientCommand {
           "MaxTrailingLogs",
           "MinQuorum",
           "ServerStabilizationTime");
+  private final OutputFormat format = outputFormat();
 
   public AutopilotGetConfig() {
     super(RequestScope.DATACENTER);
@@ -42,6 +44,9 @@ public final class AutopilotGetConfig extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Object answer = client.get("/v1/operator/autopilot/configuration").sendOk().json();
     JsonObject config = answer instanceof JsonObject object ? object : new JsonObject();
+    if (format.printed(config, terminal)) {
+      return ExitCode.OK;
+    }
     for (String name : PLAIN) {
       String value = config.text(name);
       terminal.print(name + " = " + (value.isEmpty() ? "0" : value));

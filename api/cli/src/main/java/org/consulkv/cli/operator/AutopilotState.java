@@ -7,16 +7,15 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
 /// `consul operator autopilot state`.
 public final class AutopilotState extends ClientCommand {
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
 
   public AutopilotState() {
     super(RequestScope.DATACENTER);
@@ -40,11 +39,13 @@ public final class AutopilotState extends ClientCommand {
   }
 
   @Override
+  protected boolean hasRecordedFormatError() {
+    return true;
+  }
+
+  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    boolean json = format.text().equals("json");
-    if (!json && !format.text().equals("pretty")) {
-      return terminal.fail("Unknown format: " + format.text());
-    }
+    boolean json = format.isJson();
     Object answer = client.get("/v1/operator/autopilot/state").sendOk().json();
     JsonObject state = answer instanceof JsonObject object ? object : new JsonObject();
     terminal.print(json ? JsonWriter.indented(state, "    ") : pretty(state));

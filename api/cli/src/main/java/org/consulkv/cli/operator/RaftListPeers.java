@@ -7,18 +7,22 @@ import java.util.Map;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /// `consul operator raft list-peers`.
 public final class RaftListPeers extends ClientCommand {
   private final Flag detailed =
       flags.toggle("detailed", "Adds the last index of each server, and how far it is behind");
+  private final OutputFormat format = outputFormat();
 
   public RaftListPeers() {
     super(RequestScope.DATACENTER);
@@ -45,6 +49,10 @@ public final class RaftListPeers extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Object answer = client.get("/v1/operator/raft/configuration").sendOk().json();
     Map<String, JsonObject> health = detailed.isOn() ? health(client) : Map.of();
+    if (format.isJson()) {
+      OutputFormat.printJson(json(answer, health), terminal);
+      return ExitCode.OK;
+    }
     var table = new Columns();
     List<String> head =
         new ArrayList<>(List.of("Node", "ID", "Address", "State", "Voter", "RaftProtocol"));
@@ -74,8 +82,20 @@ public final class RaftListPeers extends ClientCommand {
         }
       }
     }
-    terminal.print(table.toString());
+    terminal.print(Color.statusColumn(table.toString(), "State", terminal));
     return ExitCode.OK;
+  }
+
+  private static List<JsonObject> json(@Nullable Object answer, Map<String, JsonObject> health) {
+    List<JsonObject> servers =
+        answer instanceof JsonObject configuration ? configuration.objects("Servers") : List.of();
+    for (JsonObject server : servers) {
+      JsonObject report = health.get(server.text("ID"));
+      if (report != null) {
+        server.put("LastIndex", report.number("LastIndex"));
+      }
+    }
+    return servers;
   }
 
   static String conditionText(JsonObject condition) {

@@ -10,6 +10,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Columns;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -24,6 +25,7 @@ public final class UsageInstances extends ClientCommand {
       flags.toggle("billable", "Prints only the nodes and the ordinary services");
   private final Flag connect =
       flags.toggle("connect", "Prints only the proxies, gateways and native services");
+  private final OutputFormat format = outputFormat();
 
   public UsageInstances() {
     super(RequestScope.DATACENTER);
@@ -56,6 +58,9 @@ public final class UsageInstances extends ClientCommand {
     Object answer = (all.isOn() ? request.param("global", "true") : request).sendOk().json();
     Map<String, JsonObject> usage = new TreeMap<>();
     if (answer instanceof JsonObject body) {
+      if (format.printed(body.object("Usage"), terminal)) {
+        return ExitCode.OK;
+      }
       body.object("Usage")
           .names()
           .forEach(name -> usage.put(name, body.object("Usage").object(name)));

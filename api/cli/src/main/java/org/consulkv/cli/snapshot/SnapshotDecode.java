@@ -21,12 +21,13 @@ public final class SnapshotDecode extends Command {
 
   public SnapshotDecode(StateReader reader) {
     this.reader = reader;
+    acceptJsonFormat();
   }
 
   @Override
   public CommandHelp describe() {
     return new CommandHelp(
-        "consul snapshot decode FILE",
+        "consul snapshot decode [options] FILE",
         "Prints the records of a snapshot as JSON",
         """
         Each line is an object with the fields Type and Data; the first one describes

@@ -9,6 +9,7 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -18,8 +19,7 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul snapshot inspect`. Needs no agent.
 public final class SnapshotInspect extends Command {
   private final StateReader reader;
-  private final Flag format =
-      flags.string("format", "FORMAT", "Prints text (pretty) or JSON (json)").byDefault("pretty");
+  private final OutputFormat format = outputFormat();
   private final Flag kvDepth =
       flags.declare(
           "kvdepth", FlagKind.INT, "2", "With -kvdetails, groups keys by their first N levels");
@@ -52,9 +52,6 @@ public final class SnapshotInspect extends Command {
     if (arguments.size() > 1) {
       return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
     }
-    if (!format.text().equals("pretty") && !format.text().equals("json")) {
-      return terminal.fail("Unknown format: " + format.text() + " (expected pretty or json)");
-    }
     String file = arguments.get(0);
     SnapshotContents contents =
         new SnapshotContents(kvDetails.isOn(), (int) kvDepth.number(), kvFilter.text());
@@ -68,7 +65,7 @@ public final class SnapshotInspect extends Command {
     } catch (IOException e) {
       return terminal.fail("Error reading snapshot: " + e.getMessage());
     }
-    if (format.text().equals("json")) {
+    if (format.isJson()) {
       InspectText.printJson(meta, contents, terminal);
     } else {
       InspectText.printPretty(meta, contents, terminal);

@@ -31,10 +31,15 @@ public final class ChangeWatcher {
   private final Client client;
   private final WatchQuery query;
   private final Watcher.WatchHandler handler;
-  private final RetryDelay delay;
-  private final Watcher.ErrorOutput errors;
+  private final FailureHandler failures;
   private String lastId = "0";
   private long retrySeconds = 1;
+
+  /// Reports a failure and waits before the next attempt, or ends the watch by throwing.
+  public interface FailureHandler {
+    /// @param backoff grows with each failure in a row
+    void handle(ClientError error, Duration backoff) throws InterruptedException;
+  }
 
   /// @param query of the type `keyprefix`
   public ChangeWatcher(
@@ -43,11 +48,27 @@ public final class ChangeWatcher {
       Watcher.WatchHandler handler,
       RetryDelay delay,
       Watcher.ErrorOutput errors) {
+    this(
+        client,
+        query,
+        handler,
+        (error, backoff) -> {
+          errors.print(
+              "[ERR] consul.watch: Watch (type: keyprefix) errored: "
+                  + error.text()
+                  + ", retry in "
+                  + backoff.toSeconds()
+                  + "s");
+          delay.pause(backoff);
+        });
+  }
+
+  public ChangeWatcher(
+      Client client, WatchQuery query, Watcher.WatchHandler handler, FailureHandler failures) {
     this.client = client;
     this.query = query;
     this.handler = handler;
-    this.delay = delay;
-    this.errors = errors;
+    this.failures = failures;
   }
 
   /// Watches until the handler returns false or the thread is interrupted.
@@ -67,9 +88,11 @@ public final class ChangeWatcher {
         return;
       } catch (IOException | JsonError e) {
         retryLater(
-            "the stream was interrupted" + (e.getMessage() == null ? "" : ": " + e.getMessage()));
+            new ClientError(
+                "the stream was interrupted"
+                    + (e.getMessage() == null ? "" : ": " + e.getMessage())));
       } catch (ClientError e) {
-        retryLater(e.text());
+        retryLater(e);
       }
     }
   }
@@ -111,17 +134,11 @@ public final class ChangeWatcher {
     throw new ClientError("the stream has ended");
   }
 
-  private void retryLater(String reason) throws InterruptedException {
+  private void retryLater(ClientError error) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    errors.print(
-        "[ERR] consul.watch: Watch (type: keyprefix) errored: "
-            + reason
-            + ", retry in "
-            + retrySeconds
-            + "s");
-    delay.pause(Duration.ofSeconds(retrySeconds));
+    failures.handle(error, Duration.ofSeconds(retrySeconds));
     retrySeconds = Math.min(2 * retrySeconds, MAX_RETRY_SECONDS);
   }
 }

@@ -56,6 +56,7 @@ public final class Watch extends ClientCommand {
 
   public Watch() {
     super(RequestScope.DATACENTER);
+    acceptJsonFormat();
   }
 
   @Override

@@ -1,0 +1,187 @@
+package org.consulkv.cli.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.Color;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InterruptExitCode;
+import org.consulkv.cli.command.OutputFormat;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.cli.watch.ChangeWatcher;
+import org.consulkv.cli.watch.RetryDelay;
+import org.consulkv.cli.watch.WatchQuery;
+import org.consulkv.cli.watch.WatchSpec;
+import org.consulkv.cli.watch.Watcher;
+
+/// `consul kv watch`.
+///
+/// Threading: confined to one thread.
+public final class KvWatch extends ClientCommand {
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+
+  private final Flag passing =
+      flags.toggle("passing", "Treats keys as deleted while one of their checks does not pass");
+  private final Flag initial = flags.toggle("initial", "Starts with a line for each existing key");
+  private final OutputFormat format = outputFormat();
+  private final RetryDelay delay;
+
+  /// A hash of each entry, to find the changes if the stream starts again with the whole state.
+  private final Map<String, UUID> known = new HashMap<>();
+
+  private boolean started;
+  private String reportedFailure = "";
+
+  public KvWatch() {
+    this(RetryDelay.REAL);
+  }
+
+  KvWatch(RetryDelay delay) {
+    super(RequestScope.NAMESPACE);
+    this.delay = delay;
+  }
+
+  @Override
+  protected String failure() {
+    return "Error watching keys";
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul kv watch [options] [PREFIX]",
+        "Prints a line for each change of the keys under a prefix",
+        """
+        A line has the index, "put" or "delete", the key, and the start of the value.
+        JSON is one object on each line, with the whole value in Base64.
+
+        The command runs until you interrupt it. If it loses the agent, it reconnects
+        and prints what has changed meanwhile. To run a program, use "consul watch".
+        """,
+        "consul kv watch app/",
+        "consul kv watch -passing -initial -format=json backends/");
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    String prefix = KeyArgument.of(arguments);
+    var spec =
+        new WatchSpec("keyprefix", "", "/" + prefix, "", "", List.of(), passing.isOn(), "", "", "");
+    Watcher.WatchHandler handler =
+        (_, events) -> {
+          apply(JsonObject.objectsOf(events), terminal);
+          if (!started) {
+            terminal.error(
+                "Watching "
+                    + Quoting.go(prefix)
+                    + " (readable keys: "
+                    + known.size()
+                    + "). Press Ctrl-C to stop.");
+            noteHiddenResults(client, terminal);
+            started = true;
+          }
+          return true;
+        };
+    try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK)) {
+      new ChangeWatcher(
+              client,
+              WatchQuery.of(spec),
+              handler,
+              (error, backoff) -> retry(error, backoff, terminal))
+          .run();
+      return ExitCode.OK;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return ExitCode.FAILED;
+    }
+  }
+
+  /// A failure at the start is probably a wrong address or token, which waiting does not correct.
+  private void retry(ClientError error, Duration backoff, Terminal terminal)
+      throws InterruptedException {
+    if (!started) {
+      throw error;
+    }
+    if (!error.text().equals(reportedFailure)) {
+      reportedFailure = error.text();
+      terminal.error(failure() + ", will retry: " + reportedFailure);
+    }
+    delay.pause(backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE);
+  }
+
+  private void apply(List<JsonObject> events, Terminal terminal) {
+    reportedFailure = "";
+    Set<String> unconfirmed = new TreeSet<>();
+    for (JsonObject event : events) {
+      String key = event.text("Key");
+      switch (event.text("Type")) {
+        case "reset" -> unconfirmed.addAll(known.keySet());
+        case "put" -> {
+          unconfirmed.remove(key);
+          UUID hash = hash(event);
+          if (!hash.equals(known.put(key, hash)) && (started || initial.isOn())) {
+            printPut(event, terminal);
+          }
+        }
+        case "delete" -> delete(key, event.number("Index"), terminal);
+        case "sync" -> unconfirmed.forEach(gone -> delete(gone, event.number("Index"), terminal));
+        default -> {}
+      }
+    }
+  }
+
+  /// The index alone is not enough, because a new or restored cluster uses it again.
+  private static UUID hash(JsonObject entry) {
+    String content =
+        String.join(
+            " ",
+            entry.text("ModifyIndex"),
+            entry.text("Flags"),
+            entry.text("Session"),
+            entry.text("Value"));
+    return UUID.nameUUIDFromBytes(content.getBytes(UTF_8));
+  }
+
+  private void printPut(JsonObject event, Terminal terminal) {
+    JsonObject change =
+        change("put", event.text("Key"), event.number("Index"))
+            .put("Value", event.text("Value"))
+            .put("Flags", event.number("Flags"))
+            .put("Session", event.text("Session"));
+    print(change, Color.GREEN, " " + KvHistory.preview(event.text("Value")), terminal);
+  }
+
+  private void delete(String key, long index, Terminal terminal) {
+    known.remove(key);
+    print(change("delete", key, index), Color.RED, "", terminal);
+  }
+
+  private static JsonObject change(String type, String key, long index) {
+    return new JsonObject().put("Type", type).put("Index", index).put("Key", key);
+  }
+
+  private void print(JsonObject change, Color color, String suffix, Terminal terminal) {
+    if (format.isJson()) {
+      terminal.printData(JsonWriter.compact(change));
+      return;
+    }
+    String type = color.paint(change.text("Type"), terminal);
+    String key = Quoting.printable(change.text("Key"));
+    terminal.print(change.text("Index") + " " + type + " " + key + suffix);
+  }
+}

@@ -1,0 +1,35 @@
+package org.consulkv.cli.kv;
+
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.json.JsonObject;
+
+/// Finds the change that `kv diff` and `kv rollback` mean if they are given no point.
+final class LastChange {
+  private LastChange() {}
+
+  /// Returns the index of the last change of a key, or of any key with the prefix.
+  static long index(Client client, String key, boolean recurse) {
+    Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key)).param("limit", "1");
+    if (recurse) {
+      request.param("recurse", "");
+    }
+    try (Response response = KvPair.orExplained(request.send())) {
+      // A version without a time is older than the history.
+      if (response.status() != KvPair.NOT_FOUND
+          && response.nextElement() instanceof JsonObject version
+          && !version.text("Time").isEmpty()) {
+        return version.number("Index");
+      }
+    }
+    throw new CommandError(
+        "Error! The history has no change of "
+            + Quoting.go(key)
+            + "\nCheck the name with \"consul kv ls\""
+            + (recurse ? "." : ", or add -recurse for a folder."));
+  }
+}
