@@ -48,6 +48,8 @@ nav:
       - Streams: guides/streams.md
       - Locks: guides/locks.md
       - Java: guides/jvm.md
+      - Other languages: guides/languages.md
+      - nginx: guides/nginx.md
       - Web interface: guides/web-interface.md
       - Installation: guides/install.md
       - Operations: guides/operations.md
@@ -81,6 +83,7 @@ nav:
       - Status of checks in detail: reference/check-status.md
       - Findings of the doctor: reference/doctor.md
       - Locks in detail: reference/locks.md
+      - Java in detail: reference/jvm.md
       - Web interface in detail: reference/web-interface.md
       - Installation in detail: reference/install.md
       - Monitoring in detail: reference/monitoring.md

@@ -1,22 +1,6 @@
 package org.consulkv.app;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.consulkv.testkit.machine.Await;
-import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,106 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(240)
 @ProcessTier
 class KvDocumentationTest {
-  private static final String CONSUL =
-      "#!/bin/sh\nexec \"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "
-          + Main.class.getName()
-          + " \"$@\"\n";
-
   @ParameterizedTest
   @ValueSource(strings = {"kv.md", "kv-sync.md", "key-health.md"})
   void examplesPrintWhatThePageSays(String name, @TempDir Path folder) throws Exception {
-    String guide = Files.readString(findPage("guides", name));
-    String page = withFreePorts(guide + Files.readString(findPage("reference", name)));
-    var script = new StringBuilder();
-    List<String> expected = new ArrayList<>();
-    for (String line : blocks(page, "console").lines().toList()) {
-      if (line.startsWith("$ ") || line.startsWith("> ")) {
-        // The output of curl does not end with a line break.
-        script.append(line.startsWith("$") ? "echo\n" : "").append(line.substring(2)).append('\n');
-      } else {
-        expected.add(Pattern.quote(line).replace("…", "\\E.*\\Q"));
-      }
-    }
-    String server =
-        "server = true bootstrap = true bind_addr = \"127.0.0.1\" data_dir = \"%s\"\n"
-            .formatted(folder.resolve("data"));
-    String settings = blocks(guide, "hcl");
-    try (TestAgent agent = new TestAgent(false, server + settings)) {
-      Await.until(
-          Duration.ofSeconds(60),
-          () ->
-              (!settings.contains("kv_history") || agent.get("/v1/kv-history/a").startsWith("404"))
-                  && agent.get("/v1/health/node/node1").contains("passing"),
-          () -> "the server is ready");
-      assertThat(expected).isNotEmpty();
-      assertThat(run(script.toString(), agent, Files.createDirectory(folder.resolve("shell"))))
-          .zipSatisfy(expected, (line, pattern) -> assertThat(line).matches(pattern));
-    }
-  }
-
-  /// Replaces the ports on which the examples start servers.
-  private static String withFreePorts(String page) {
-    Map<String, String> ports = new HashMap<>();
-    return Pattern.compile("\\b808[0-9]\\b")
-        .matcher(page)
-        .replaceAll(port -> ports.computeIfAbsent(port.group(), _ -> "" + FreePort.next()));
-  }
-
-  private static List<String> run(String script, TestAgent agent, Path folder)
-      throws IOException, InterruptedException {
-    Files.setPosixFilePermissions(
-        Files.writeString(folder.resolve("consul"), CONSUL),
-        PosixFilePermissions.fromString("rwx------"));
-    Path output = folder.resolve("output");
-    var builder = new ProcessBuilder("bash", "-c", script).directory(folder.toFile());
-    Map<String, String> environment = builder.environment();
-    environment.keySet().retainAll(List.of("PATH"));
-    environment.merge("PATH", folder.toString(), (rest, first) -> first + ":" + rest);
-    environment.put("TMPDIR", folder.toString());
-    environment.put("CONSUL_HTTP_ADDR", "127.0.0.1:" + agent.port);
-    environment.put("JAVA", System.getProperty("java.home") + "/bin/java");
-    environment.put("CLASSPATH", absoluteClassPath());
-    Process shell = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
-    try {
-      boolean ended = shell.waitFor(Duration.ofSeconds(170));
-      assertThat(ended)
-          .as("the examples end; their output:%n%s", Files.readString(output))
-          .isTrue();
-      return Files.readAllLines(output).stream().filter(line -> !line.isEmpty()).toList();
-    } finally {
-      if (shell.isAlive()) {
-        List<ProcessHandle> children = shell.descendants().toList();
-        shell.destroyForcibly();
-        children.forEach(ProcessHandle::destroyForcibly);
-        stopDaemons(folder);
-      }
-    }
-  }
-
-  private static String absoluteClassPath() {
-    return Stream.of(System.getProperty("java.class.path").split(":", -1))
-        .map(entry -> Path.of(entry).toAbsolutePath().toString())
-        .collect(Collectors.joining(":"));
-  }
-
-  private static void stopDaemons(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".pid")).toList()) {
-        for (String pid : Files.readAllLines(file)) {
-          ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
-        }
-      }
-    }
-  }
-
-  private static String blocks(String page, String language) {
-    Matcher blocks = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(page);
-    return blocks.results().map(block -> block.group(1)).collect(Collectors.joining());
-  }
-
-  /// Tests run in the directory of the module or in that of the project.
-  private static Path findPage(String section, String name) {
-    Path page = Path.of("docs", section, name);
-    return Files.exists(page) ? page : Path.of("..").resolve(page);
+    String guide = ShellExamples.page("guides", name);
+    ShellExamples.verify(guide, ShellExamples.page("reference", name), folder);
   }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Converts the keys of a folder to a record (docs/reference/java.md). An unsupported type fails in
+/// Converts the keys of a folder to a record (docs/reference/jvm.md). An unsupported type fails in
 /// the constructor, whichever keys exist. Errors name keys but no values, which may be secrets.
 ///
 /// Threading: immutable, so thread-safe.

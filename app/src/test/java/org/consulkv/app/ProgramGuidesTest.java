@@ -1,0 +1,26 @@
+package org.consulkv.app;
+
+import java.nio.file.Path;
+import org.consulkv.testkit.machine.Programs;
+import org.consulkv.testkit.tier.ProgramTier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(240)
+@ProgramTier
+class ProgramGuidesTest {
+  @Test
+  void theProgramOfEachLanguagePrintsWhatThePageSays(@TempDir Path folder) throws Exception {
+    ShellExamples.verify(ShellExamples.page("guides", "languages.md"), "", folder);
+  }
+
+  @Test
+  void nginxFollowsThePassingKeys(@TempDir Path folder) throws Exception {
+    ShellExamples.verify(
+        ShellExamples.page("guides", "nginx.md"),
+        "",
+        folder,
+        Path.of(Programs.executable("nginx")));
+  }
+}
