@@ -135,7 +135,8 @@ class ArchitectureTest {
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {
     onlyUsedBy(
-        "org\\.snakeyaml\\..*", "cli\\.directory\\.YamlParser|node\\.discovery\\.Kubeconfig");
+        "org\\.snakeyaml\\..*",
+        "cli\\.directory\\.Yaml(Parser|Tabs)|node\\.discovery\\.Kubeconfig");
   }
 
   @Test

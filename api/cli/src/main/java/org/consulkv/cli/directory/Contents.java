@@ -4,13 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.consulkv.base.text.Quoting.printable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.consulkv.cli.command.CommandError;
 
 /// Collects the names and values of files in memory. The limits include what aliases in YAML expand
@@ -22,11 +26,23 @@ final class Contents {
   static final String TOO_MANY = "more than " + MAX_ENTRIES + " entries";
   private static final int MAX_EXPANDED_FILE_MIB = 4;
   private static final int MAX_NAME_CHARS = 4096;
+  private static final int MAX_WARNINGS = 20;
 
   private final SortedMap<String, byte[]> values = new TreeMap<>();
   private final Map<String, String> origins = new HashMap<>();
   private final ValueBudget budget = new ValueBudget();
+  private final List<String> warnings = new ArrayList<>();
   private int entries;
+
+  List<String> warnings() {
+    return warnings;
+  }
+
+  private void warn(String text) {
+    if (warnings.size() <= MAX_WARNINGS) {
+      warnings.add(warnings.size() < MAX_WARNINGS ? text : "Further warnings are left out");
+    }
+  }
 
   SortedMap<String, byte[]> values() {
     return values;
@@ -48,7 +64,10 @@ final class Contents {
     }
     byte[] content = Files.readAllBytes(file);
     try {
-      flatten(Format.stem(name), format.get().parse(content), origin, 0);
+      Consumer<String> warn = text -> warn(origin + ":" + text);
+      new Documents(warn)
+          .byFolder(Format.stem(name), format.get(), format.get().parse(content, warn))
+          .forEach((folder, node) -> flatten(folder, node, origin, 0));
     } catch (MalformedFile e) {
       throw new CommandError("Error! " + origin + ":" + e.getMessage());
     }
@@ -70,12 +89,19 @@ final class Contents {
         budget.charge(file + ":" + line, name, value.length);
         put(name, value, file + ":" + line);
       }
+      case Node.Binary(int line, ByteBuffer bytes) -> {
+        budget.charge(file + ":" + line, name, bytes.remaining());
+        byte[] value = new byte[bytes.remaining()];
+        bytes.get(0, value);
+        put(name, value, file + ":" + line);
+      }
       case Node.Branch branch when depth == Node.MAX_DEPTH ->
           throw MalformedFile.tooDeep(branch.line());
       case Node.Branch branch ->
           branch
               .children()
-              .forEach((part, child) -> flatten(name + "/" + part, child, file, depth + 1));
+              .forEach((part, child) ->
+                  flatten(name + "/" + RelativeNames.ofValue(part), child, file, depth + 1));
     }
   }
 

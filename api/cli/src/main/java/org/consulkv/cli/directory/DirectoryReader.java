@@ -1,6 +1,5 @@
 package org.consulkv.cli.directory;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.consulkv.base.text.Quoting.printable;
 
 import java.io.IOException;
@@ -19,6 +18,11 @@ import org.consulkv.cli.command.CommandError;
 ///
 /// Threading: confined to one thread.
 public final class DirectoryReader {
+  /// Links to directories that contain such links multiply the work without any cycle.
+  private static final int MAX_LINKED_FILES = 100_000;
+
+  private static final String VOLUME_LINK = "..data";
+
   private final Path root;
   private final Exclusions exclusions;
   private final boolean followLinks;
@@ -26,15 +30,25 @@ public final class DirectoryReader {
   private final Contents contents = new Contents();
   private final Set<String> excludedStems = new HashSet<>();
 
+  /// The real paths of the directories that are being read.
+  private final Set<Path> open = new HashSet<>();
+
+  private int linkedFiles;
+
   /// A directory that is copied to keys.
   ///
   /// @param values by their relative names
   /// @param excludedStems the keys or folders that excluded files would have been expanded to
-  public record Source(SortedMap<String, byte[]> values, Set<String> excludedStems) {
+  public record Source(
+      SortedMap<String, byte[]> values, Set<String> excludedStems, List<String> warnings) {
     /// Whether a key may come from an excluded file.
     public boolean isOfExcludedFile(String name) {
-      for (int end = name.length(); end > 0; end = name.lastIndexOf('/', end - 1)) {
-        if (excludedStems.contains(name.substring(0, end))) {
+      for (int end = name.length(); end > 0; end--) {
+        boolean endsStem =
+            end == name.length()
+                || name.charAt(end) == '/'
+                || name.charAt(end) == Documents.PROFILE_SEPARATOR;
+        if (endsStem && excludedStems.contains(name.substring(0, end))) {
           return true;
         }
       }
@@ -49,14 +63,15 @@ public final class DirectoryReader {
     this.expand = expand;
   }
 
-  /// Reads a directory that is copied to keys. Follows links to its own, not excluded files.
+  /// Reads a directory that is copied to keys. Follows links to what it contains and does not
+  /// exclude.
   ///
   /// @param expand whether JSON, YAML and properties files become one value per scalar
   /// @throws CommandError if a file is malformed or cannot be a key
   public static Source source(Path root, Exclusions exclusions, boolean expand) throws IOException {
     var reader = new DirectoryReader(root, exclusions, true, expand);
-    reader.read(root, "");
-    return new Source(reader.contents.values(), reader.excludedStems);
+    reader.read(root, "", false);
+    return new Source(reader.contents.values(), reader.excludedStems, reader.contents.warnings());
   }
 
   /// Reads a directory that keys are copied to. It need not exist, and must not contain links.
@@ -64,12 +79,17 @@ public final class DirectoryReader {
       throws IOException {
     var reader = new DirectoryReader(root, exclusions, false, false);
     if (!Files.notExists(root)) {
-      reader.read(root, "");
+      reader.read(root, "", false);
     }
     return reader.contents.values();
   }
 
-  private void read(Path directory, String folder) throws IOException {
+  /// @param linked whether a link has led to this directory, or to one above it
+  private void read(Path directory, String folder, boolean linked) throws IOException {
+    Path real = directory.toRealPath();
+    if (!open.add(real)) {
+      throw refused(directory, "the links form a cycle");
+    }
     for (Path file : list(directory)) {
       String name = folder + file.getFileName();
       if (exclusions.contains(name)) {
@@ -81,13 +101,22 @@ public final class DirectoryReader {
       if (!directory.resolve(file.getFileName().toString()).equals(file)) {
         throw refused(file, "the name is not in UTF-8");
       }
-      if (Files.isDirectory(file, NOFOLLOW_LINKS)) {
-        read(file, name + "/");
-      } else {
-        requireOwnFile(file);
+      if (linked && ++linkedFiles > MAX_LINKED_FILES) {
+        throw refused(directory, "links lead to more than " + MAX_LINKED_FILES + " files");
+      }
+      boolean throughLink = linked || Files.isSymbolicLink(file);
+      if (throughLink) {
+        requireOwnTarget(file);
+      }
+      if (Files.isRegularFile(file)) {
         contents.add(name, file, expand);
+      } else if (!Files.isDirectory(file)) {
+        throw refused(file, "is neither a regular file nor a directory");
+      } else if (!repeatsVolume(file, folder)) {
+        read(file, name + "/", throughLink);
       }
     }
+    open.remove(real);
   }
 
   /// Sorted, so that the first error is always the same.
@@ -99,24 +128,36 @@ public final class DirectoryReader {
     }
   }
 
-  private void requireOwnFile(Path file) throws IOException {
-    if (Files.isSymbolicLink(file)) {
-      if (!followLinks) {
-        throw refused(file, "is a symbolic link");
-      }
-      Path target = file.toRealPath();
-      Path realRoot = root.toRealPath();
-      if (!target.startsWith(realRoot)) {
-        throw refused(file, "the link leads outside the directory");
-      }
-      String name = ownName(realRoot, target);
-      if (exclusions.contains(name)) {
-        throw refused(file, "the link leads to " + printable(name) + ", which is excluded");
-      }
+  private void requireOwnTarget(Path file) throws IOException {
+    if (!followLinks) {
+      throw refused(file, "is a symbolic link");
     }
-    if (!Files.isRegularFile(file)) {
-      throw refused(file, "is neither a regular file nor a link to one");
+    if (!Files.exists(file)) {
+      throw refused(file, "the link leads to no file");
     }
+    Path target = file.toRealPath();
+    Path realRoot = root.toRealPath();
+    if (!target.startsWith(realRoot)) {
+      throw refused(file, "the link leads outside the directory");
+    }
+    String name = ownName(realRoot, target);
+    if (exclusions.contains(name)) {
+      throw refused(file, "the link leads to " + printable(name) + ", which is excluded");
+    }
+  }
+
+  /// With `-hidden`, the files of a volume of Kubernetes would be read three times.
+  private boolean repeatsVolume(Path directory, String folder) throws IOException {
+    return holdsVolume(directory)
+        && Files.isSymbolicLink(directory.resolveSibling(VOLUME_LINK))
+        && !exclusions.contains(folder + VOLUME_LINK);
+  }
+
+  private static boolean holdsVolume(Path path) throws IOException {
+    Path data = path.resolveSibling(VOLUME_LINK);
+    return String.valueOf(path.getFileName()).startsWith("..")
+        && Files.isDirectory(data)
+        && Files.isSameFile(data, path);
   }
 
   /// The relative name of a file, without the hidden folders that hold the volumes of Kubernetes.
@@ -124,13 +165,8 @@ public final class DirectoryReader {
     var name = new StringJoiner("/");
     Path path = realRoot;
     for (Path part : realRoot.relativize(realFile)) {
-      Path data = path.resolve("..data");
       path = path.resolve(part);
-      boolean holdsVolume =
-          part.toString().startsWith("..")
-              && Files.isDirectory(data)
-              && Files.isSameFile(data, path);
-      if (!holdsVolume) {
+      if (!holdsVolume(path)) {
         name.add(part.toString());
       }
     }

@@ -1,19 +1,19 @@
 package org.consulkv.cli.directory;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.util.Iterator;
+import java.nio.charset.Charset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.function.Consumer;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
@@ -41,23 +41,32 @@ enum Format {
     return name.substring(0, name.lastIndexOf('.'));
   }
 
-  /// @throws MalformedFile if the content is not in this format, or not in UTF-8
-  Node parse(byte[] content) {
+  /// Returns the documents of a file.
+  ///
+  /// @param warnings receives `LINE: TEXT`
+  /// @throws MalformedFile if the content is not in this format
+  List<Node> parse(byte[] content, Consumer<String> warnings) {
     String text = decode(content);
     return switch (this) {
-      case JSON -> json(text);
+      case JSON -> List.of(json(text));
       case YAML -> YamlParser.parse(text);
-      case PROPERTIES -> properties(text);
+      case PROPERTIES -> PropertiesParser.parse(text, warnings);
     };
   }
 
-  /// Removes a byte order mark.
-  private static String decode(byte[] content) {
+  /// Removes a byte order mark. Properties fall back to ISO 8859-1, as resource bundles do.
+  private String decode(byte[] content) {
+    char mark = content.length < 2 ? 0 : ByteBuffer.wrap(content).getChar();
+    Charset charset = mark == 0xFEFF || mark == 0xFFFE ? UTF_16 : UTF_8;
     CharBuffer decoded = CharBuffer.allocate(content.length);
-    boolean invalid = UTF_8.newDecoder().decode(ByteBuffer.wrap(content), decoded, true).isError();
+    boolean invalid =
+        charset.newDecoder().decode(ByteBuffer.wrap(content), decoded, true).isError();
     String text = decoded.flip().toString();
+    if (invalid && this == PROPERTIES && charset.equals(UTF_8) && !text.startsWith("\uFEFF")) {
+      return new String(content, ISO_8859_1);
+    }
     if (invalid) {
-      throw new MalformedFile(lineAfter(text), "invalid UTF-8");
+      throw new MalformedFile(lineAfter(text), "invalid " + charset.name());
     }
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
@@ -89,45 +98,5 @@ enum Format {
       return new Node.Scalar(located.line(), JsonObject.textOf(located.value()));
     }
     return new Node.Branch(located.line(), located.value() instanceof List, children);
-  }
-
-  /// Passes one property at a time to [Properties], which reports neither lines nor duplicates.
-  private static Node properties(String text) {
-    Map<String, Node> children = new LinkedHashMap<>();
-    int number = 0;
-    for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
-      String line = lines.next();
-      int first = ++number;
-      var property = new StringBuilder(line);
-      boolean comment = line.matches("(?s)[ \t\f]*[#!].*");
-      while (!comment && isContinued(line) && lines.hasNext()) {
-        line = lines.next();
-        number++;
-        property.append('\n').append(line);
-      }
-      var parsed = new Properties();
-      try {
-        parsed.load(new StringReader(property.toString()));
-      } catch (IOException | IllegalArgumentException e) {
-        throw new MalformedFile(first, "\\u needs four hexadecimal digits");
-      }
-      for (String name : parsed.stringPropertyNames()) {
-        if (children.put(name, new Node.Scalar(first, parsed.getProperty(name, ""))) != null) {
-          throw MalformedFile.duplicate(first, name);
-        }
-      }
-      if (children.size() > Node.MAX_PER_FILE) {
-        throw MalformedFile.tooLong(first);
-      }
-    }
-    return new Node.Branch(1, false, children);
-  }
-
-  private static boolean isContinued(String line) {
-    int end = line.length();
-    while (end > 0 && line.charAt(end - 1) == '\\') {
-      end--;
-    }
-    return (line.length() - end) % 2 == 1;
   }
 }

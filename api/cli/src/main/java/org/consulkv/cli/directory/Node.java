@@ -1,5 +1,6 @@
 package org.consulkv.cli.directory;
 
+import java.nio.ByteBuffer;
 import java.util.Map;
 
 /// A part of a JSON, YAML or properties file.
@@ -16,6 +17,9 @@ sealed interface Node {
 
   /// A value, as it was written.
   record Scalar(int line, String text) implements Node {}
+
+  /// A value with the tag `!!binary`, decoded.
+  record Binary(int line, ByteBuffer bytes) implements Node {}
 
   /// A mapping, or a list whose children are named by their positions.
   record Branch(int line, boolean isList, Map<String, Node> children) implements Node {}

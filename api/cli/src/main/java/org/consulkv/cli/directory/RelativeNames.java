@@ -2,6 +2,7 @@ package org.consulkv.cli.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.HexFormat;
 import java.util.Optional;
 
 /// Rules for names such as `db/host`, which are both a path in a directory and the rest of a key
@@ -24,6 +25,33 @@ public final class RelativeNames {
       return Optional.of("has a control character");
     }
     return isUnicode(name) ? Optional.empty() : Optional.of("is not valid Unicode");
+  }
+
+  /// Returns the name of a value in a file as a part of a key: unchanged if it has no [#problem].
+  static String ofValue(String name) {
+    return switch (name) {
+      case "" -> "%";
+      case ".", ".." -> name.replace(".", "%2E");
+      default -> problem(name).isEmpty() ? name : escape(name);
+    };
+  }
+
+  /// Percent-encodes slashes, control characters and the percent sign.
+  static String escape(String name) {
+    var escaped = new StringBuilder();
+    name.codePoints()
+        .forEach(c -> {
+          if (c == '/' || c == '%' || Character.isISOControl(c)) {
+            escaped.append(
+                HexFormat.of()
+                    .withPrefix("%")
+                    .withUpperCase()
+                    .formatHex(Character.toString(c).getBytes(UTF_8)));
+          } else {
+            escaped.appendCodePoint(c);
+          }
+        });
+    return escaped.toString();
   }
 
   static boolean isUnicode(String text) {

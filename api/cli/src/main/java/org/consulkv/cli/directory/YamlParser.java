@@ -1,6 +1,10 @@
 package org.consulkv.cli.directory;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -20,6 +24,7 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.ScannerException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /// Builds nodes from the events of SnakeYAML Engine. The library constructs no objects, so scalars
@@ -29,30 +34,52 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class YamlParser {
   private static final String STANDARD_TAG = "tag:yaml.org,2002:";
   private static final Set<String> TYPES =
-      Set.of("str", "int", "float", "bool", "null", "map", "seq");
+      Set.of(
+          "str",
+          "int",
+          "float",
+          "bool",
+          "null",
+          "map",
+          "seq",
+          "binary",
+          "timestamp",
+          "set",
+          "omap",
+          "pairs",
+          "!");
   private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
 
-  private final Iterator<Event> events;
+  private Iterator<Event> events = Collections.emptyIterator();
   private final Map<String, Node> anchors = new HashMap<>();
   private int line = 1;
   private int entries;
   private int mergedEntries;
 
-  private YamlParser(String text) {
+  private YamlParser() {}
+
+  private List<Node> read(String text) {
     // With a smaller buffer, the library copies a long scalar once for each part that it reads.
     LoadSettings settings =
         LoadSettings.builder()
             .setBufferSize(text.length() + 1)
             .setCodePointLimit(Integer.MAX_VALUE)
             .build();
-    events = new Parse(settings).parseString(text).iterator();
+    try {
+      return documents(text, settings);
+    } catch (ScannerException e) {
+      if (!text.contains("\t")) {
+        throw e;
+      }
+      return new YamlParser().documents(YamlTabs.asSpaces(text, settings), settings);
+    }
   }
 
-  /// @throws MalformedFile unless the text has at most one document
-  static Node parse(String text) {
-    var parser = new YamlParser(text);
+  /// Returns the documents that are not empty.
+  static List<Node> parse(String text) {
+    var parser = new YamlParser();
     try {
-      return parser.document();
+      return parser.read(text);
     } catch (MarkedYamlEngineException e) {
       String context =
           e.getContextMark()
@@ -68,18 +95,22 @@ final class YamlParser {
     }
   }
 
-  private Node document() {
-    Node root = null;
+  private List<Node> documents(String text, LoadSettings settings) {
+    events = new Parse(settings).parseString(text).iterator();
+    List<Node> documents = new ArrayList<>();
     while (events.hasNext()) {
       Event event = next();
       if (event instanceof NodeEvent && !isEmpty(event)) {
-        if (root != null) {
-          throw new MalformedFile(line, "a second document; use one file for each");
+        if (!documents.isEmpty() && ++entries > Node.MAX_PER_FILE) {
+          throw MalformedFile.tooLong(line);
         }
-        root = node(event, 0);
+        documents.add(node(event, 0));
       }
     }
-    return root == null ? new Node.Branch(1, false, Map.of()) : root;
+    if (documents.size() > 1) {
+      documents.removeIf(it -> it instanceof Node.Scalar scalar && scalar.text().isEmpty());
+    }
+    return documents;
   }
 
   private static boolean isEmpty(Event event) {
@@ -108,12 +139,24 @@ final class YamlParser {
 
   private Node scalar(ScalarEvent event) {
     requireStandard(event.getTag());
+    if (event.getTag().equals(Optional.of(STANDARD_TAG + "binary"))) {
+      return binary(event.getValue());
+    }
     boolean isNull =
         event
             .getTag()
             .map((STANDARD_TAG + "null")::equals)
             .orElse(event.isPlain() && NULLS.contains(event.getValue()));
     return new Node.Scalar(line, isNull ? "" : event.getValue());
+  }
+
+  private Node binary(String base64) {
+    try {
+      return new Node.Binary(
+          line, ByteBuffer.wrap(Base64.getDecoder().decode(base64.replaceAll("\\s", ""))));
+    } catch (IllegalArgumentException e) {
+      throw new MalformedFile(line, "!!binary needs Base64");
+    }
   }
 
   private Node branch(CollectionStartEvent start, int depth) {

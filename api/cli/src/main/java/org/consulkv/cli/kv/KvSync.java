@@ -114,6 +114,7 @@ public final class KvSync extends ClientCommand {
       Path directory, Exclusions exclusions, Client client, String prefix, Terminal terminal)
       throws IOException {
     DirectoryReader.Source files = DirectoryReader.source(directory, exclusions, expand.isOn());
+    files.warnings().forEach(warning -> terminal.error("Warning! " + warning));
     SyncedPrefix keys = read(client, prefix, terminal);
     SyncPlan plan =
         plan(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,9 +86,6 @@ class DirectoryReaderTest {
         arguments("f.json", "", "1: unexpected end"),
         arguments("f.json", "{}\n{}", "2: invalid character '{'"),
         arguments("f.json", "{\"a\": 1,\n\"a\": 2}", "2: duplicate name \"a\""),
-        arguments("f.json", "{\n\"..\": {\"x\": 1}}", "2: f/../x has the part \"..\""),
-        arguments("f.json", "{\n\"\": 1}", "2: f/ has an empty part"),
-        arguments("f.json", "{\n\"a\\n\": 1}", "2: \"f/a\\n\" has a control character"),
         arguments("f.json", "[\n\"\\ud800\"]", "2: the value is not valid Unicode"),
         arguments("f.json", "{\"a/b\": 1,\n\"a\": {\"b\": 2}}", "2: f/a/b is also defined by"),
         arguments("f.json", "[".repeat(101) + "]".repeat(101), "1: more than 100 levels"),
@@ -95,7 +93,6 @@ class DirectoryReaderTest {
         arguments("f.yaml", "a: 1\nb: c: d\n", "2: mapping values are not allowed"),
         arguments("f.yaml", "a:\n\tb: 1\n", "2: found character"),
         arguments("f.yaml", "a: 1\na: 2\n", "2: duplicate name \"a\""),
-        arguments("f.yaml", "a: 1\n---\nb: 2\n", "3: a second document"),
         arguments("f.yaml", "a: 1\nb: &b [*b]\n", "2: *b does not follow"),
         arguments("f.yaml", "a: 1\nb: !include x\n", "2: unsupported tag !include"),
         arguments("f.yaml", "a: 1\nb: !!java.net.URL [x]\n", "2: unsupported tag !!java"),
@@ -105,7 +102,10 @@ class DirectoryReaderTest {
         arguments("f.yaml", "a: \"\\UFFFFFFFF\"\n", "1: "),
         arguments("f.yaml", "- ".repeat(100_000), "1: more than 100 levels"),
         arguments("f.properties", "a=\\\n1\nb=\\u12", "3: \\u needs four"),
-        arguments("f.properties", "a=1\n\na=2", "3: duplicate name \"a\""));
+        arguments("f.yaml", "/a: 1\n'%2Fa': 2", "2: f/%2Fa is also defined by"),
+        arguments("f.yaml", "a:\t1\nb:\n\tc: 1", "3: found character"),
+        arguments("f.yaml", "a:\t" + "[".repeat(100_000), "1: more than 100 levels"),
+        arguments("f.yaml", "a: !!binary '*'", "1: !!binary needs Base64"));
   }
 
   @ParameterizedTest(name = "{0}:{2}")
@@ -117,8 +117,8 @@ class DirectoryReaderTest {
 
   @Test
   void namesTheLineOfInvalidUtf8() throws IOException {
-    Files.write(root.resolve("f.properties"), new byte[] {'a', '\n', 'b', '=', (byte) 0xe9});
-    assertRefused("f.properties:2: invalid UTF-8");
+    Files.write(root.resolve("f.yaml"), new byte[] {'a', '\n', 'b', '=', (byte) 0xe9});
+    assertRefused("f.yaml:2: invalid UTF-8");
   }
 
   @Test
@@ -142,6 +142,9 @@ class DirectoryReaderTest {
       text.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
     }
     write("f.yaml", text.toString());
+    assertRefused("more than 1000000 entries");
+    String mappings = text.toString().replaceAll("\\[(.+), (.+)]", "{x: $1, y: $2}");
+    write("f.yaml", mappings + "---\n" + mappings);
     assertRefused("more than 1000000 entries");
   }
 
@@ -179,7 +182,7 @@ class DirectoryReaderTest {
     write("d/a", "1");
     Path link = Files.createSymbolicLink(root.resolve("link"), Path.of("d/a"));
     assertThat(read()).containsExactly("d/a=1", "link=1");
-    for (String target : List.of("../secret", "..", ".", "d", ".git/config")) {
+    for (String target : List.of("../secret", "..", ".", "link", "absent", ".git", ".git/config")) {
       Files.delete(link);
       Files.createSymbolicLink(link, Path.of(target));
       assertRefused(link + ": ");
@@ -211,6 +214,133 @@ class DirectoryReaderTest {
     assertThat(read()).containsExactly(volume + "a=1");
     Files.createSymbolicLink(root.resolve(volume + "b"), Path.of("..data/.env"));
     assertRefused("which is excluded");
+  }
+
+  static Stream<Arguments> filesThatUsualReadersAccept() {
+    return Stream.of(
+        arguments(
+            "f.yml",
+            "a:\t1\t# c\n\t\n\t# c\nb:\t\n-\t'😀\t'\t\n- x\ty\n\t",
+            "f/a=1 f/b/0=😀\t f/b/1=x\ty"),
+        arguments(
+            "f.yml",
+            "a:\t|\t# c\r\n  \tx:\t#\r\n  y\t\r\nb: !!str\t&b\t1",
+            "f/a=\tx:\t#\ny\t\n f/b=1"),
+        arguments("f.yml", "---\t\n{\n\t\t\"a\"\t:\t[1,\t\t2]\n}", "f/a/0=1 f/a/1=2"),
+        arguments(
+            "f.yml",
+            "a: !!binary aGk=\nb: !!set {x}\nc: ! 1\nd: !!timestamp 2001-01-01",
+            "f/a=hi f/b/x= f/c=1 f/d=2001-01-01"),
+        arguments(
+            "f.yml",
+            "/health: 1\nhealth: 2\nhealth/: 3\n5%/x: 4\n/%: 5",
+            "f/%2Fhealth=1 f/health=2 f/health%2F=3 f/5%/x=4 f/%2F%25=5"),
+        arguments(
+            "f.json",
+            "{\"\": 1, \"..\": {\"a\\n\": 2}, \"h://x\": 3}",
+            "f/%=1 f/%2E%2E/a%0A=2 f/h:%2F%2Fx=3"),
+        arguments(
+            "f.yml", "a: {x: 1, l: [1, 2]}\n---\na: {l: [3]}\n---\na:\n--- ~", "f/a/x=1 f/a/l/0=3"),
+        arguments(
+            "f.yml", "a: 1\n---\nspring.profiles.active: x", "f/a=1 f/spring.profiles.active=x"),
+        arguments(
+            "f.yml",
+            "{apiVersion: 1, kind: A}\n---\nkind: B",
+            "f/0/apiVersion=1 f/0/kind=A f/1/kind=B"),
+        arguments("f.yml", "[a]\n--- b", "f/0/0=a f/1=b"),
+        arguments("f-dev.yml", "spring.profiles: dev", "f-dev/spring.profiles=dev"),
+        arguments("f.properties", "a=1\n#---\nb=2", "f/a=1 f/b=2"),
+        arguments(
+            "f.properties",
+            "a=1\n!---\nspring.profiles[0]=x\n# c\n#---\na=2",
+            "f/a=1 f,x/a=2 f,x/spring.profiles[0]=x"),
+        arguments(
+            "f.properties",
+            "a=1\n# c\n#---\na=2\nspring.profiles=x\n#---\nb=3",
+            "f/a=1 f/b=3 f,x/a=2 f,x/spring.profiles=x"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("filesThatUsualReadersAccept")
+  void expandsWhatUsualReadersAccept(String name, String text, String keys) throws IOException {
+    write(name, text);
+    assertThat(read()).containsExactlyInAnyOrder(keys.split(" ", -1));
+  }
+
+  static Stream<Arguments> conditions() {
+    return Stream.of(
+        arguments("spring: {config: {activate: {on-profile: dev}}}", "dev"),
+        arguments("spring.config: {activate.onProfile: [a, b]}", "a b"),
+        arguments("spring: {profiles: 'a, b'}", "a b"),
+        arguments("spring.profiles: a, !b", "a,!b"),
+        arguments("spring.profiles: ../a", "..%2Fa"),
+        arguments("spring.config.activate.on-profile: a | b", "a b"),
+        arguments("spring.config.activate.on-profile: a & (b | !c)", "a&(b|!c)"),
+        arguments("spring.config.activate.on-cloud-platform: kubernetes", "@kubernetes"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("conditions")
+  void neverMergesAProfileIntoTheDefaults(String condition, String folders) throws IOException {
+    write("app.yml", "port: 1\n---\nport: 2\n" + condition);
+    assertThat(read()).filteredOn(key -> key.startsWith("app/")).containsExactly("app/port=1");
+    assertThat(read())
+        .filteredOn(key -> key.endsWith("=2"))
+        .isEqualTo(Stream.of(folders.split(" ", -1)).map(it -> "app," + it + "/port=2").toList());
+  }
+
+  @Test
+  void anExcludedFileProtectsTheFoldersOfItsProfiles() throws IOException {
+    write("app.yml", "");
+    var source = DirectoryReader.source(root, new Exclusions(false, List.of("*.yml")), true);
+    assertThat(source.isOfExcludedFile("app,dev/port")).isTrue();
+    assertThat(source.isOfExcludedFile("apple/port")).isFalse();
+  }
+
+  @Test
+  void warnsOfValuesThatAreReplacedOrMisplaced() throws IOException {
+    write("a.properties", "a=1\n\na=2");
+    write("b.yml", "a: 1\n---\na: 2");
+    write("c.yml", "spring.profiles: dev");
+    assertThat(read()).contains("a/a=2", "b/a=2");
+    assertThat(
+            DirectoryReader.source(root, new Exclusions(false, List.of()), true)
+                .warnings()
+                .toString())
+        .contains(
+            "a.properties:3: duplicate name", "b.yml:3: replaces", "c.yml:1: the only document");
+  }
+
+  @Test
+  void readsOtherEncodings() throws IOException {
+    Files.writeString(root.resolve("a.properties"), "k=é", StandardCharsets.ISO_8859_1);
+    Files.writeString(root.resolve("b.yml"), "\uFEFFk: é", StandardCharsets.UTF_16LE);
+    Files.writeString(root.resolve("c.json"), "\"é\"", StandardCharsets.UTF_16);
+    assertThat(read()).containsExactly("a/k=é", "b/k=é", "c=é");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readsTheSubdirectoriesOfAVolumeOnce(boolean hidden) throws IOException {
+    write("..2026/db/eu/host", "h");
+    Files.createSymbolicLink(root.resolve("..data"), Path.of("..2026"));
+    Files.createSymbolicLink(root.resolve("db"), Path.of("..data/db"));
+    assertThat(DirectoryReader.source(root, new Exclusions(hidden, List.of()), false).values())
+        .containsOnlyKeys("db/eu/host");
+  }
+
+  @Test
+  void aLinkToADirectoryRevealsNoExcludedFileAndFormsNoCycle() throws IOException {
+    write("a/x", "1");
+    write("b/local", "2");
+    write("b/.env", "secret");
+    Files.createSymbolicLink(root.resolve("a/b"), Path.of("../b"));
+    assertThat(read()).containsExactly("a/b/local=2", "a/x=1", "b/local=2");
+    assertThatThrownBy(
+            () -> DirectoryReader.source(root, new Exclusions(false, List.of("b/local")), false))
+        .hasMessageContaining("leads to b/local, which is excluded");
+    Files.createSymbolicLink(root.resolve("b/a"), Path.of("../a"));
+    assertRefused("the links form a cycle");
   }
 
   private void assertRefused(String error) {

@@ -13,7 +13,9 @@ public class SyncFilesFuzzTest extends FuzzTarget {
   @Override
   protected void decode(byte[] input) throws Exception {
     for (Format format : Format.values()) {
-      attempt(MalformedFile.class, () -> format.parse(input));
+      attempt(
+          MalformedFile.class,
+          () -> new Documents(_ -> {}).byFolder("f", format, format.parse(input, _ -> {})));
     }
     var _ = RelativeNames.problem(new String(input, UTF_8));
     // The first copy replaces unpaired surrogates.
