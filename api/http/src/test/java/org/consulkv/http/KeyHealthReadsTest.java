@@ -125,21 +125,21 @@ class KeyHealthReadsTest {
 
   @Test
   void theSummaryNamesFailingKeysWorstFirst() throws IOException {
-    assertThat(names("internal/ui/key-health"))
+    assertThat(names("internal/ui/folder-health"))
         .startsWith("p/d/gone")
         .endsWith("p/b")
         .doesNotContain("p/a");
-    assertThat(names("internal/ui/key-health?all")).contains("p/a").doesNotContain("p/c");
-    assertThat(names("internal/ui/key-health?after=702f62"))
+    assertThat(names("internal/ui/folder-health?all")).contains("p/a").doesNotContain("p/c");
+    assertThat(names("internal/ui/folder-health?after=702f62"))
         .contains("p/d/gone")
         .doesNotContain("p/b");
-    assertThat(get("internal/ui/key-health?after=x").status()).isEqualTo(400);
+    assertThat(get("internal/ui/folder-health?after=x").status()).isEqualTo(400);
   }
 
   @Test
   void theSummaryHasOnlyTheKeysAndChecksThatTheTokenMayRead() {
     String rule = "key \"p/b\" { policy = \"read\" }\n";
-    String target = "/v1/internal/ui/key-health?all";
+    String target = "/v1/internal/ui/folder-health?all";
     assertThat(api.send(api.token(rule), "GET", target, "").text())
         .contains("p/b", "\"Critical\":0,\"Warning\":1,\"Passing\":0")
         .doesNotContain("slow", "p/a", "gone");

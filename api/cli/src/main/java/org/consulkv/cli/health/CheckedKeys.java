@@ -30,7 +30,7 @@ record CheckedKeys(
     String after = "";
     boolean filtered = false;
     do {
-      Request request = client.get("/v1/internal/ui/key-health");
+      Request request = client.get("/v1/internal/ui/folder-health");
       if (namesPassing) {
         request = request.param("all", "");
       }
@@ -40,7 +40,8 @@ record CheckedKeys(
         request = request.param("index", index).param("wait", "1m");
       }
       try (Response response = request.send()) {
-        if (response.status() == 404) {
+        // 403 is a blocked endpoint, or an unknown token, which the request for checks reports.
+        if (response.status() == 404 || response.status() == 403) {
           return NONE;
         }
         if (response.status() != 200) {

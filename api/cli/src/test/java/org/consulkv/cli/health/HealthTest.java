@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HealthTest {
   private static final String ALL = "GET /v1/health/state/any?details=";
-  private static final String KEYS = "GET /v1/internal/ui/key-health";
+  private static final String KEYS = "GET /v1/internal/ui/folder-health";
   private static final String FAILING_KEY =
 """
 {"Keys":[{"Key":"backends/b","Status":"critical","Node":"n","Output":"refused"}],
@@ -119,6 +119,13 @@ class HealthTest {
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(out.toString(UTF_8)).startsWith("[]\n[{\"Key\":\"backends/b\"");
+  }
+
+  @Test
+  void showsChecksIfTheEndpointOfKeysIsBlocked() {
+    agent.on(ALL, 200, list(check("a", "warning", "11:00:00", false))).on(KEYS, 403, "blocked");
+
+    assertThat(run()).isEqualTo(2);
   }
 
   @Test

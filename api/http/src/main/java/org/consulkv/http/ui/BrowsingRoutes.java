@@ -69,7 +69,8 @@ public final class BrowsingRoutes {
 
   public void addTo(Routes routes) {
     routes.at("/v1/internal/ui/health").onBlockingGet(Guard.FILTERED, this::health);
-    routes.at("/v1/internal/ui/key-health").onBlockingGet(Guard.FILTERED, this::keyHealth);
+    // Named so that an entry of block_endpoints for folders also hides these keys.
+    routes.at("/v1/internal/ui/folder-health").onBlockingGet(Guard.FILTERED, this::keyHealth);
     routes.at("/v1/internal/ui/folder").onBlockingGet(Guard.FILTERED, this::folder);
     routes.at("/v1/internal/ui/entries").onBlockingGet(Guard.FILTERED, this::entries);
     // Denies before memory is reserved for the body, and before the wait for the leader.

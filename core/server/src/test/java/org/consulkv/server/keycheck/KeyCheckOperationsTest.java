@@ -10,9 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.server.access.Access;
+import org.consulkv.server.access.Authorizer;
 import org.consulkv.server.access.Caller;
+import org.consulkv.server.access.ResolvedToken;
+import org.consulkv.server.access.Resource;
+import org.consulkv.server.access.Rule;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
@@ -30,6 +36,22 @@ class KeyCheckOperationsTest {
         .calls()
         .await(Caller.SYSTEM, read, keys.index(), MINUTE, Runnable::run)
         .thenApply(Indexed::value);
+  }
+
+  @Test
+  void anAgentLearnsOnlyTheNamesOfKeysThatItMayRead() {
+    keys.put("open", BoundKeys.tcp("{}"));
+    keys.put("secret", BoundKeys.tcp("{}"));
+    List<Rule> rules =
+        List.of(
+            Rule.exact(Resource.NODE, BoundKeys.NODE, Access.WRITE),
+            Rule.exact(Resource.KEY, "open", Access.READ));
+    Caller agent = Caller.of(() -> ResolvedToken.of(Authorizer.of(rules, false)), AuditTrail.NONE);
+    var read = new KeyCheckOperations.Assigned(BoundKeys.NODE, 0, "");
+
+    assertThat(keys.node.server.operations().read(agent, read).value().checks())
+        .extracting(Assignment::key)
+        .containsExactlyInAnyOrder("open", "");
   }
 
   @Test

@@ -16,7 +16,7 @@ import { ANY_SERVER } from "./health.js";
  * @returns {import("../core/live.js").Live<KeySummary>}
  */
 export function watchKeys(view) {
-  return view.watch({ path: "internal/ui/key-health", params: ANY_SERVER, pauseMillis: 1000 });
+  return view.watch({ path: "internal/ui/folder-health", params: ANY_SERVER, pauseMillis: 1000 });
 }
 
 /** @param {KeyRow} key */
