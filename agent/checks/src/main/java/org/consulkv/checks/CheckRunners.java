@@ -9,6 +9,7 @@ import org.consulkv.checks.Prober.ProberFactory;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,20 @@ public final class CheckRunners implements AutoCloseable {
     reporter = new ResultReporter(listener, settings.discardOutput());
   }
 
+  /// Creates further runners, which never connect to loopback or link-local addresses, whatever a
+  /// name resolves or a response redirects to. They use no proxy, because it would resolve the
+  /// names.
+  public CheckRunners forRemoteTargets(CheckListener listener, Supplier<CheckTls> tls) {
+    return new CheckRunners(
+        settings,
+        clock,
+        timers,
+        randomSource,
+        aliases,
+        listener,
+        new SystemProberFactory(tls, clock, true));
+  }
+
   /// Starts a check, and stops the one with the same id. The definition must be valid, see
   /// [CheckDefinition#fault]. Its initial status is not reported.
   ///
@@ -76,6 +91,12 @@ public final class CheckRunners implements AutoCloseable {
 
   /// As [#start(CheckDefinition)], with the first run within this positive time at the latest.
   public void start(CheckDefinition check, Duration within) {
+    start(check, within, null);
+  }
+
+  /// @param resumed the status of a check that moves here from another agent, or null. Such a check
+  ///   has no grace period, and its thresholds apply to the first result too.
+  public void start(CheckDefinition check, Duration within, @Nullable CheckStatus resumed) {
     if (check.hasSeveralProbes()) {
       LOG.atWarn()
           .addKeyValue("check", check.id())
@@ -89,6 +110,9 @@ public final class CheckRunners implements AutoCloseable {
             ? old.grace()
             : new GracePeriod(check.gracePeriod(), clock);
     RunningCheck started = runner(check, grace, within);
+    if (resumed != null && started instanceof PeriodicCheck periodic) {
+      periodic.resume(resumed);
+    }
     Started replaced = running.put(id, new Started(check, grace, started));
     if (replaced != null) {
       replaced.runner().stop();

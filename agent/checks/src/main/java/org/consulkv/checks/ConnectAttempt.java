@@ -45,7 +45,11 @@ final class ConnectAttempt implements Prober.Running {
     hostResolver.resolve(
         target.host(),
         addresses -> attempt.connect(addresses, target.port(), 0),
-        e -> attempt.fail(new ProbeException(GoErrorMessages.lookup(target.host()), e)));
+        e ->
+            attempt.fail(
+                e instanceof ProbeException
+                    ? e
+                    : new ProbeException(GoErrorMessages.lookup(target.host()), e)));
     return attempt;
   }
 

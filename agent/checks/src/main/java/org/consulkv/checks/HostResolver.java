@@ -1,6 +1,7 @@
 package org.consulkv.checks;
 
 import io.netty.util.NetUtil;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.consulkv.base.text.ProbeTarget;
 
 /// Resolves host names with the system's resolver, which blocks, on a few threads that end when
 /// they are idle. IP addresses are returned at once. Probes share the look-up of a name, so that
@@ -23,6 +25,7 @@ final class HostResolver implements AutoCloseable {
   private final ThreadPoolExecutor threads;
 
   private final NameService names;
+  private final boolean remoteOnly;
   private final Map<String, CompletableFuture<InetAddress[]>> inProgress = new HashMap<>();
 
   /// Looks a name up; may block.
@@ -30,11 +33,13 @@ final class HostResolver implements AutoCloseable {
     InetAddress[] addressesOf(String host) throws UnknownHostException;
   }
 
-  HostResolver() {
-    this(InetAddress::getAllByName);
+  HostResolver(NameService names) {
+    this(names, false);
   }
 
-  HostResolver(NameService names) {
+  /// @param remoteOnly whether to refuse loopback, wildcard and link-local addresses
+  HostResolver(NameService names, boolean remoteOnly) {
+    this.remoteOnly = remoteOnly;
     this.names = names;
     // The queue contains at most one entry for each name.
     threads =
@@ -50,6 +55,33 @@ final class HostResolver implements AutoCloseable {
 
   /// @param host empty for this machine
   void resolve(String host, Consumer<List<InetAddress>> found, Consumer<Throwable> failed) {
+    resolveAny(
+        host,
+        addresses -> {
+          List<InetAddress> allowed =
+              remoteOnly ? addresses.stream().filter(HostResolver::isRemote).toList() : addresses;
+          if (allowed.isEmpty()) {
+            failed.accept(
+                new ProbeException("dial " + host + ": " + ProbeTarget.NOT_FROM_SERVERS, null));
+          } else {
+            found.accept(allowed);
+          }
+        },
+        failed);
+  }
+
+  private static boolean isRemote(InetAddress address) {
+    InetAddress plain = address instanceof Inet6Address ? withoutMapping(address) : address;
+    return !plain.isLoopbackAddress() && !plain.isAnyLocalAddress() && !plain.isLinkLocalAddress();
+  }
+
+  /// A name may resolve to an IPv4 address in the form `::ffff:127.0.0.1`.
+  private static InetAddress withoutMapping(InetAddress address) {
+    return InetAddress.ofLiteral(NetUtil.bytesToIpAddress(address.getAddress()));
+  }
+
+  private void resolveAny(
+      String host, Consumer<List<InetAddress>> found, Consumer<Throwable> failed) {
     // Netty would drop the zone of an address such as fe80::1%eth0.
     byte[] literal = host.contains("%") ? null : NetUtil.createByteArrayFromIpAddressString(host);
     if (host.isEmpty()) {

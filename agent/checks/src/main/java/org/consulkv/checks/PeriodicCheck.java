@@ -63,6 +63,14 @@ final class PeriodicCheck implements RunningCheck {
     return tooShort ? CheckDefinition.MIN_INTERVAL : check.interval();
   }
 
+  /// See [CheckRunners#start(CheckDefinition, Duration, CheckStatus)].
+  void resume(CheckStatus status) {
+    grace.end();
+    synchronized (lock) {
+      thresholds.resume(status);
+    }
+  }
+
   @Override
   public void start() {
     synchronized (lock) {

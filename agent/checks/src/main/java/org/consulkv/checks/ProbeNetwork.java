@@ -19,6 +19,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ final class ProbeNetwork implements AutoCloseable {
           1,
           new DefaultThreadFactory("checks", true),
           epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-  private final HostResolver hostResolver = new HostResolver();
+  private final HostResolver hostResolver;
   private final ThreadPoolExecutor cheapSearches = oneThread("check-patterns");
   private final ThreadPoolExecutor expensiveSearches = oneThread("check-patterns-long");
   private final TlsContexts tls;
@@ -62,7 +63,13 @@ final class ProbeNetwork implements AutoCloseable {
 
   /// @param environment selects the proxies and the authorities of the machine
   ProbeNetwork(Supplier<CheckTls> sharedTls, Map<String, String> environment) {
-    proxies = new ProxySettings(environment);
+    this(sharedTls, environment, false);
+  }
+
+  /// @param remoteOnly see [CheckRunners#forRemoteTargets]
+  ProbeNetwork(Supplier<CheckTls> sharedTls, Map<String, String> environment, boolean remoteOnly) {
+    hostResolver = new HostResolver(InetAddress::getAllByName, remoteOnly);
+    proxies = new ProxySettings(remoteOnly ? Map.of() : environment);
     tls = new TlsContexts(sharedTls, environment);
   }
 

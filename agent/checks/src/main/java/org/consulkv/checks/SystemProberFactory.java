@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class SystemProberFactory implements ProberFactory {
   private final Supplier<CheckTls> tls;
   private final Clock clock;
+  private final boolean remoteOnly;
   private static final String DOCKER_SOCKET = "/var/run/docker.sock";
   private static final String UNIX_SCHEME = "unix://";
 
@@ -23,6 +24,12 @@ final class SystemProberFactory implements ProberFactory {
   private @Nullable CommandRunner commands;
 
   SystemProberFactory(Supplier<CheckTls> tls, Clock clock) {
+    this(tls, clock, false);
+  }
+
+  /// @param remoteOnly see [CheckRunners#forRemoteTargets]
+  SystemProberFactory(Supplier<CheckTls> tls, Clock clock, boolean remoteOnly) {
+    this.remoteOnly = remoteOnly;
     this.tls = tls;
     this.clock = clock;
   }
@@ -59,7 +66,7 @@ final class SystemProberFactory implements ProberFactory {
 
   private ProbeNetwork network() {
     if (network == null) {
-      network = new ProbeNetwork(tls);
+      network = new ProbeNetwork(tls, System.getenv(), remoteOnly);
     }
     return network;
   }

@@ -22,6 +22,13 @@ final class Thresholds {
     failures = beforeCritical;
   }
 
+  /// Continues from a status that another agent has established, so that the first result needs to
+  /// reach the thresholds too.
+  void resume(CheckStatus status) {
+    successes = status == CheckStatus.PASSING ? beforePassing : 0;
+    failures = status == CheckStatus.CRITICAL ? beforeCritical : 0;
+  }
+
   /// Returns the status after this result; empty if it does not change.
   Optional<CheckStatus> on(CheckStatus result) {
     if (result != CheckStatus.CRITICAL) {

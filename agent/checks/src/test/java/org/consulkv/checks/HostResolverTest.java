@@ -18,7 +18,7 @@ class HostResolverTest {
 
   @Test
   void keepsTheZoneOfAnAddress() {
-    try (var resolver = new HostResolver()) {
+    try (var resolver = new HostResolver(InetAddress::getAllByName)) {
       String host = HttpTarget.parse("http://[fe80::1%251]:80/").hostPort().host();
       assertThat(resolve(resolver, host).join().getFirst().getHostAddress()).endsWith(":1%1");
     }

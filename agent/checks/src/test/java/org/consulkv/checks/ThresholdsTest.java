@@ -62,4 +62,14 @@ class ThresholdsTest {
     assertThat(after(2, 0, 2, PASSING, CRITICAL, PASSING, CRITICAL, PASSING, PASSING))
         .containsExactly(is(PASSING), stays(), stays(), stays(), stays(), is(PASSING));
   }
+
+  @Test
+  void appliesToTheFirstResultOfACheckThatHasMoved() {
+    var thresholds = new Thresholds(new CheckDefinitionBuilder().thresholds(2, 0, 2).build());
+
+    thresholds.resume(PASSING);
+    assertThat(thresholds.on(CRITICAL)).isEmpty();
+    thresholds.resume(CRITICAL);
+    assertThat(thresholds.on(PASSING)).isEmpty();
+  }
 }

@@ -82,7 +82,7 @@ record ClusterNode(
     RequestLimiter requestLimiter,
     CatalogClient catalog,
     CatalogCheckSource aliases,
-    KeyCheckClient keyChecks,
+    KeyCheckClient.OfNode keyChecks,
     ReloadableConfig reloadable,
     AgentTokens tokens)
     implements AutoCloseable {

@@ -10,7 +10,9 @@ import org.consulkv.checks.CheckRunners;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.coordinate.CoordinateReporter;
+import org.consulkv.node.keycheck.FormerNames;
 import org.consulkv.node.keycheck.KeyCheckRunner;
+import org.consulkv.node.keycheck.ServerChecks;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
@@ -28,6 +30,7 @@ import org.consulkv.node.sync.ProxyDefaultsWatch;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.kv.Binding.OwnCheck;
 
 /// This agent's own services and checks: local state, running checks, saved files and anti-entropy,
 /// started and stopped together.
@@ -43,6 +46,8 @@ final class LocalServices implements AutoCloseable {
   private final CatalogEntryWatch entryWatch;
   private final ProxyDefaultsWatch defaultsWatch;
   private final KeyCheckRunner keyChecks;
+  private final ServerChecks serverChecks;
+  private final FormerNames formerNames;
   private final Optional<CoordinateReporter> coordinate;
 
   private LocalServices(
@@ -55,6 +60,8 @@ final class LocalServices implements AutoCloseable {
       CatalogEntryWatch entryWatch,
       ProxyDefaultsWatch defaultsWatch,
       KeyCheckRunner keyChecks,
+      ServerChecks serverChecks,
+      FormerNames formerNames,
       Optional<CoordinateReporter> coordinate) {
     this.state = state;
     this.deferrals = deferrals;
@@ -65,6 +72,8 @@ final class LocalServices implements AutoCloseable {
     this.entryWatch = entryWatch;
     this.defaultsWatch = defaultsWatch;
     this.keyChecks = keyChecks;
+    this.serverChecks = serverChecks;
+    this.formerNames = formerNames;
     this.coordinate = coordinate;
   }
 
@@ -149,7 +158,27 @@ final class LocalServices implements AutoCloseable {
             dependencies.randomSource());
     rollback.add(keyChecks::close);
     afterTokensExist(dependencies, virtual).execute(keyChecks::start);
-    metrics.gauge(GaugeMetric.KV_CHECKS_RUNNING, keyChecks::size);
+    var serverChecks =
+        new ServerChecks(client ->
+            new KeyCheckRunner(
+                OwnCheck.SERVERS,
+                client,
+                listener -> runners.forRemoteTargets(listener, node.tls()::checks),
+                config.checks().updateInterval(),
+                Runtime.getRuntime().maxMemory() / 16,
+                dependencies.timers(),
+                dependencies.randomSource()));
+    rollback.add(serverChecks::close);
+    serverChecks.start(node.keyChecks());
+    var formerNames =
+        new FormerNames(
+            config.node().name(),
+            dependencies.identity().nodeId(),
+            node.keyChecks()::moveFrom,
+            dependencies.timers());
+    rollback.add(formerNames::close);
+    dependencies.identity().directory().map(DataDirectory::path).ifPresent(formerNames::start);
+    metrics.gauge(GaugeMetric.KV_CHECKS_RUNNING, () -> keyChecks.size() + serverChecks.size());
     return new LocalServices(
         state,
         deferrals,
@@ -165,6 +194,8 @@ final class LocalServices implements AutoCloseable {
             antiEntropy::syncAll),
         defaultsWatch,
         keyChecks,
+        serverChecks,
+        formerNames,
         coordinate(config, dependencies, cluster, node));
   }
 
@@ -211,6 +242,7 @@ final class LocalServices implements AutoCloseable {
     deferrals.interval(config.checks().updateInterval());
     runners.discardOutput(config.checks().discardOutput());
     keyChecks.reload(config.checks().updateInterval(), config.checks().discardOutput());
+    serverChecks.reload(config.checks().updateInterval(), config.checks().discardOutput());
     state.node(NodeRegistration.of(config, state.node().id()));
   }
 
@@ -231,6 +263,8 @@ final class LocalServices implements AutoCloseable {
     entryWatch.close();
     defaultsWatch.close();
     keyChecks.close();
+    serverChecks.close();
+    formerNames.close();
     antiEntropy.close();
   }
 

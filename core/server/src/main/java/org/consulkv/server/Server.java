@@ -1,11 +1,9 @@
 package org.consulkv.server;
 
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.LogStatus;
@@ -29,12 +27,13 @@ import org.consulkv.server.call.CallExecutor;
 import org.consulkv.server.call.ServerTokens;
 import org.consulkv.server.condition.ServerConditions;
 import org.consulkv.server.coordinate.CoordinateBatcher;
-import org.consulkv.server.error.LogErrors;
 import org.consulkv.server.keycheck.KeyCheckMaintenance;
+import org.consulkv.server.keycheck.ServerProbes;
 import org.consulkv.server.kv.KvMaintenance;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.kv.SyncProposer;
 import org.consulkv.server.kv.TombstoneReaper;
+import org.consulkv.server.kv.TombstoneRemoval;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.server.log.CommandStamper;
 import org.consulkv.server.log.LeaderRetry;
@@ -52,6 +51,7 @@ import org.consulkv.server.memory.PinnedRows;
 import org.consulkv.server.memory.StoreCapacity;
 import org.consulkv.server.operation.Components;
 import org.consulkv.server.operation.OperationExecutor;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.server.operator.RaftOperations;
 import org.consulkv.server.operator.SnapshotOperations;
 import org.consulkv.server.query.PreparedQueries;
@@ -63,17 +63,12 @@ import org.consulkv.server.settings.ServerConfig;
 import org.consulkv.server.txn.Transactions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.kv.KvCommand;
-import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.store.Store;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A server: its state, its replicated log, and everything that reads and writes them.
 ///
 /// Threading: thread-safe.
 public final class Server implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;
@@ -102,6 +97,7 @@ public final class Server implements AutoCloseable {
   private final Autopilot autopilot;
   private final ServerConditions conditions;
   private final RaftOperations raft;
+  private final ServerProbes serverProbes;
   private final LeaderDuties duties;
   private final TombstoneReaper reaper;
   private final Supplier<String> cluster;
@@ -139,8 +135,10 @@ public final class Server implements AutoCloseable {
     this.clock = clock;
     operations = new OperationExecutor(reads, blockingQueries, components);
     coordinates = new CoordinateBatcher(writes.automatic(), timers);
+    var probes = new ProbePermissions(context.pool());
     transactions =
-        new Transactions(writes, store::snapshot, lockDelays, config.limits().txnOperations());
+        new Transactions(
+            writes, store::snapshot, lockDelays, probes, config.limits().txnOperations());
     sessions =
         new Sessions(
             writes,
@@ -173,7 +171,7 @@ public final class Server implements AutoCloseable {
             config.tombstoneTtl(),
             config.tombstoneGranularity(),
             () -> store.snapshot().index(),
-            this::reap);
+            new TombstoneRemoval(writes, store::snapshot, log::leads)::reap);
     members = new AbsentMembers(context.pool(), store::snapshot, clock, timers);
     var reconciler =
         new Reconciler(
@@ -231,6 +229,7 @@ public final class Server implements AutoCloseable {
         new KeyCheckMaintenance(writes, store::snapshot, clock, timers, context.observer());
     var kv =
         new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
+    serverProbes = new ServerProbes(writes, store::snapshot, timers);
     duties =
         new LeaderDuties(timers)
             .add("state_upgrade", upgrade::start, () -> {})
@@ -239,6 +238,7 @@ public final class Server implements AutoCloseable {
             .add("session_sweep", sessions::start, sessions::stop)
             .add("kv_maintenance", kv::start, kv::stop)
             .add("key_check_maintenance", keyChecks::start, keyChecks::stop)
+            .add("server_probes", serverProbes::start, serverProbes::stop)
             .add("reconciler", reconciler::start, reconciler::stop)
             .add("autopilot_config", autopilotConfig::start, autopilotConfig::stop)
             .add("autopilot", autopilot::start, autopilot::stop);
@@ -249,6 +249,7 @@ public final class Server implements AutoCloseable {
     components.install(LockDelays.class, lockDelays);
     components.install(SyncProposer.class, syncs);
     components.install(KeyCheckMaintenance.class, keyChecks);
+    components.install(ProbePermissions.class, probes);
     components.install(Sessions.class, sessions);
     components.install(Transactions.class, transactions);
 
@@ -371,6 +372,10 @@ public final class Server implements AutoCloseable {
     return transactions;
   }
 
+  public ServerProbes serverProbes() {
+    return serverProbes;
+  }
+
   public Sessions sessions() {
     return sessions;
   }
@@ -468,24 +473,6 @@ public final class Server implements AutoCloseable {
     reaper.stop();
     members.close();
     replicas.stop();
-  }
-
-  private void reap(long upToIndex) {
-    OptionalLong oldest = KvQueries.oldestTombstone(store.snapshot());
-    if (!leads() || oldest.isEmpty() || oldest.getAsLong() > upToIndex) {
-      return;
-    }
-    AsyncErrors.whenDone(
-        writes.automatic().propose(new KvCommand.ReapTombstones(upToIndex)),
-        (_, failure) -> {
-          if (failure != null) {
-            LOG.atWarn()
-                .addKeyValue("error", LogErrors.translate(failure).getMessage())
-                .log("failed to reap tombstones, will retry");
-          } else {
-            reap(upToIndex); // a command removes a limited number
-          }
-        });
   }
 
   public Clock clock() {

@@ -7,6 +7,11 @@ package org.consulkv.state;
 /// A command carries facts: whatever depends on time or randomness is decided before it is
 /// proposed.
 public interface Command {
+  /// The [StateVersion] that the state must have before this command is proposed: the one that
+  /// introduced the newest feature that it uses.
+  default int requiredVersion() {
+    return StateVersion.FIRST;
+  }
 
   /// A command of a later release that this one may skip. Applying it changes nothing.
   ///

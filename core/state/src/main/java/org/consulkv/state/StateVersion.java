@@ -5,22 +5,17 @@ package org.consulkv.state;
 /// differently, therefore introduces a version. The state begins with [#FIRST];
 /// [Command.RaiseVersion] raises it when all servers support the next one. Until then every server
 /// applies commands by the rules of [StateView#version], whatever its release.
-///
-/// Tests of upgrades replace the two methods to get a later release.
 public final class StateVersion {
   /// The version of a new store.
   public static final int FIRST = 1;
+
+  /// Checks of keys can take their target from the value, and belong to the servers. Since 1.1.0.
+  public static final int KEY_PROBES = 2;
 
   private StateVersion() {}
 
   /// The latest version that this release supports.
   public static int latest() {
-    return FIRST;
-  }
-
-  /// The version that the state must have before a command is proposed: the one that introduced its
-  /// kind, or the newest field that it uses. The command may be wrapped in an `AuthorizedCommand`.
-  public static int requiredBy(Command command) {
-    return FIRST;
+    return KEY_PROBES;
   }
 }

@@ -10,11 +10,8 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
-import org.consulkv.testkit.release.NextRelease;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
-@ExtendWith(NextRelease.class)
 class StateVersionTest {
   @Test
   void startsAtTheFirstAndNeverDecreases() {

@@ -11,18 +11,28 @@ import java.util.Map;
 /// its own, which the agent at the client's first address runs. It is immutable.
 public final class KvBinding {
   /// No checks. Such a key counts as passing.
-  public static final KvBinding NONE = new KvBinding(List.of(), Map.of(), "");
+  public static final KvBinding NONE = new KvBinding(List.of(), Map.of(), "", false);
+
+  /// Stands for the key's value in place of `host:port`: `tcp(VALUE, interval)`. The check then
+  /// follows the value, which must be exactly `host:port`.
+  public static final String VALUE = "{value}";
 
   static final String FEATURE = "keys with health";
 
   private final List<Map<String, String>> named;
   private final Map<String, Object> own;
   private final String deleteAfter;
+  private final boolean fromServers;
 
-  private KvBinding(List<Map<String, String>> named, Map<String, Object> own, String deleteAfter) {
+  private KvBinding(
+      List<Map<String, String>> named,
+      Map<String, Object> own,
+      String deleteAfter,
+      boolean fromServers) {
     this.named = named;
     this.own = own;
     this.deleteAfter = deleteAfter;
+    this.fromServers = fromServers;
   }
 
   /// Names a check of the agent's node.
@@ -37,7 +47,12 @@ public final class KvBinding {
 
   /// A check of the key's own that requests a URL.
   public static KvBinding http(URI url, Duration interval) {
-    return own(Map.of("HTTP", url.toString(), "Interval", format("interval", interval)));
+    return http(url.toString(), interval);
+  }
+
+  /// As [#http(URI, Duration)], for a URL that may have [#VALUE]: `http://{value}/ready`.
+  public static KvBinding http(String url, Duration interval) {
+    return own(Map.of("HTTP", url, "Interval", format("interval", interval)));
   }
 
   /// A check of the key's own that connects to `host:port`.
@@ -64,7 +79,7 @@ public final class KvBinding {
   public KvBinding andCheck(String node, String id) {
     List<Map<String, String>> more = new ArrayList<>(named);
     more.add(Map.of("Node", node, "CheckID", Transport.requireText("the id", id)));
-    return new KvBinding(more, own, deleteAfter);
+    return new KvBinding(more, own, deleteAfter, fromServers);
   }
 
   /// Returns this binding with a field of the own check's definition, named as in
@@ -77,17 +92,24 @@ public final class KvBinding {
     }
     Map<String, Object> changed = new HashMap<>(own);
     changed.put(field, value instanceof Duration duration ? format(field, duration) : value);
-    return new KvBinding(named, changed, deleteAfter);
+    return new KvBinding(named, changed, deleteAfter, fromServers);
   }
 
   /// Returns this binding with a time: the key is deleted after it was critical for this long.
   public KvBinding deleteAfter(Duration time) {
-    return new KvBinding(named, own, format("time", time));
+    return new KvBinding(named, own, format("time", time), fromServers);
+  }
+
+  /// Returns this binding with the servers as the probers of its own check, which then survives the
+  /// loss of any agent. It needs `node:write` on all servers, and a target that is neither loopback
+  /// nor link-local.
+  public KvBinding probeFromServers() {
+    return new KvBinding(named, own, deleteAfter, true);
   }
 
   /// True if another agent would probe from, or name a check of, another machine.
   boolean dependsOnAgent() {
-    boolean probes = !own.isEmpty() && !own.containsKey("TTL");
+    boolean probes = !own.isEmpty() && !own.containsKey("TTL") && !fromServers;
     return probes || named.stream().anyMatch(check -> "".equals(check.get("Node")));
   }
 
@@ -102,11 +124,14 @@ public final class KvBinding {
     if (!deleteAfter.isEmpty()) {
       json.put("DeleteAfter", deleteAfter);
     }
+    if (fromServers) {
+      json.put("ProbeFrom", "servers");
+    }
     return json;
   }
 
   private static KvBinding own(Map<String, Object> definition) {
-    return new KvBinding(List.of(), definition, "");
+    return new KvBinding(List.of(), definition, "", false);
   }
 
   private static String format(String name, Duration duration) {

@@ -28,8 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingUpgradeTest {
   private static final int CLIENTS = 9;
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final String ENTRY =
-      "{\"Kind\": \"service-defaults\", \"Name\": \"web\", \"Protocol\": \"http\"}";
+  private static final String NEW_FEATURE =
+      """
+      [{"KV": {"Verb": "set", "Key": "probed",
+               "Binding": {"Check": {"TCP": "192.0.2.1:9"}, "ProbeFrom": "servers"}}}]
+      """;
 
   private final TestScale scale = TestScale.ofThisRun();
   private final Distribution first = Distribution.firstRelease();
@@ -64,27 +67,27 @@ class RollingUpgradeTest {
 
   @Test
   void losesNoWriteAndRefusesNewFeaturesUntilAllServersSupportThem() {
-    Distribution old = first.supporting(1, folder);
-    Distribution next = Distribution.current().supporting(2, folder);
+
+    Distribution next = Distribution.current();
     try (Cluster cluster =
-            Cluster.start(folder, 3, settings -> settings.running(old).secured(false));
+            Cluster.start(folder, 3, settings -> settings.running(first).secured(false));
         Load load = Load.startOn(cluster.nodes(), CLIENTS, scale.seed())) {
       List<Node> servers = cluster.nodes();
       for (Node server : servers) {
-        assertThat(writeEntry(servers.getFirst())).isNotEqualTo(200);
+        assertThat(useNewFeature(servers.getFirst())).isNotEqualTo(200);
         replace(server, next, servers, load);
       }
 
       // A downgrade is possible until a new feature was used.
       Node returning = servers.getFirst();
-      replace(returning, old, servers, load);
-      assertThat(writeEntry(servers.getLast())).isNotEqualTo(200);
+      replace(returning, first, servers, load);
+      assertThat(useNewFeature(servers.getLast())).isNotEqualTo(200);
       replace(returning, next, servers, load);
 
       Await.until(
           LIMIT,
-          () -> writeEntry(returning) == 200,
-          () -> "an entry is written once all servers are upgraded" + cluster.tails());
+          () -> useNewFeature(returning) == 200,
+          () -> "the key is written once all servers are upgraded" + cluster.tails());
       load.stop();
       load.check();
       Replicas.assertAgree(servers);
@@ -107,8 +110,8 @@ class RollingUpgradeTest {
   }
 
   /// The status of the answer; 0 if there is none.
-  private static int writeEntry(Node server) {
-    return server.client().put("/v1/config", ENTRY) instanceof Answer.Reply reply
+  private static int useNewFeature(Node server) {
+    return server.client().put("/v1/txn", NEW_FEATURE) instanceof Answer.Reply reply
         ? reply.status()
         : 0;
   }

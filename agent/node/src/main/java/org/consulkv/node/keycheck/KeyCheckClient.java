@@ -2,7 +2,9 @@ package org.consulkv.node.keycheck;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.checks.CheckStatus;
 import org.consulkv.server.keycheck.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
@@ -27,4 +29,15 @@ public interface KeyCheckClient {
 
   /// Stores results. Fails if they were refused or the outcome is unknown.
   CompletableFuture<Void> report(List<CheckResult> results);
+
+  /// The status with which a check moves here from another server; empty if it starts afresh.
+  default Optional<CheckStatus> resumedStatus(String id) {
+    return Optional.empty();
+  }
+
+  /// The client for the checks of the agent's own node.
+  interface OfNode extends KeyCheckClient {
+    /// Takes over the checks that this agent had under a former name.
+    CompletableFuture<Void> moveFrom(String formerNode);
+  }
 }

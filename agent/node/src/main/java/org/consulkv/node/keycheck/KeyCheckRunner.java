@@ -51,6 +51,7 @@ public final class KeyCheckRunner implements AutoCloseable {
       "too many keys have their checks on it; remove some, or give it a larger heap (-Xmx)";
 
   private final String node;
+  private final KeyCheckClient client;
   private final long limitBytes;
   private final AssignmentWatch watch;
   private final DeferredOutputs deferrals;
@@ -82,6 +83,7 @@ public final class KeyCheckRunner implements AutoCloseable {
       Timers timers,
       RandomSource randomSource) {
     this.node = node;
+    this.client = client;
     this.limitBytes = limitBytes;
     deferrals = new DeferredOutputs(timers, randomSource, updateInterval);
     results = new ResultQueue(client, timers, randomSource, deferrals);
@@ -168,7 +170,7 @@ public final class KeyCheckRunner implements AutoCloseable {
       return;
     }
     running.put(check.id(), definition);
-    runners.start(definition, spread);
+    runners.start(definition, spread, client.resumedStatus(check.id()).orElse(null));
   }
 
   private void cannotRun(Assignment check, String reason) {

@@ -13,6 +13,8 @@ import org.consulkv.node.keycheck.KeyCheckCalls.ResultsStored;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
+import org.consulkv.server.error.ApiException;
+import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.keycheck.AssignmentPage;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
@@ -20,7 +22,7 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 /// Calls the servers of a client agent.
 ///
 /// Threading: thread-safe.
-public final class RemoteKeyCheckClient implements KeyCheckClient {
+public final class RemoteKeyCheckClient implements KeyCheckClient.OfNode {
   /// Limit for an answer, on top of the time that a blocking query may wait.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -64,20 +66,33 @@ public final class RemoteKeyCheckClient implements KeyCheckClient {
     return writer.write(fence -> send(results, fence, false).thenAccept(_ -> {}));
   }
 
+  @Override
+  public CompletableFuture<Void> moveFrom(String formerNode) {
+    return send(new ResultBatch(
+            node, List.of(), false, token.get(), LeaderFences.NONE, false, formerNode))
+        .thenAccept(_ -> {});
+  }
+
   private CompletableFuture<Long> send(List<CheckResult> results, long fence, boolean renew) {
-    var batch = new ResultBatch(node, results, false, token.get(), fence, renew);
+    return send(new ResultBatch(node, results, false, token.get(), fence, renew, ""));
+  }
+
+  private CompletableFuture<Long> send(ResultBatch batch) {
     return router
         .toServer(call(router, KeyCheckCalls.REPORT, batch))
-        .thenApply(RemoteKeyCheckClient::fenceOf);
+        .thenApply(response -> fenceOf(batch, response));
   }
 
   /// Returns the new fence in a response, if one was requested.
   ///
   /// @throws StaleFenceException if the results were not stored
-  static long fenceOf(Bytes response) {
+  static long fenceOf(ResultBatch batch, Bytes response) {
     ResultsStored stored = KeyCheckCalls.REPORT.decodeResponse(response);
     if (stored.staleFence()) {
       throw new StaleFenceException();
+    }
+    if (!batch.formerNode().isEmpty() && !stored.moved()) {
+      throw new ApiException(ErrorKind.REFUSED, "a server runs an older release; upgrade it");
     }
     return stored.fence();
   }

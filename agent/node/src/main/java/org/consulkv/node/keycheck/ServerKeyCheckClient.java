@@ -1,9 +1,11 @@
 package org.consulkv.node.keycheck;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.checks.CheckStatus;
 import org.consulkv.node.fence.FencedWriter;
 import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.fence.StaleFenceException;
@@ -29,16 +31,20 @@ import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.error.UnusableStateException;
 import org.consulkv.server.keycheck.AssignmentPage;
 import org.consulkv.server.keycheck.KeyCheckOperations;
+import org.consulkv.server.keycheck.MoveChecks;
+import org.consulkv.server.keycheck.ServerProbes;
 import org.consulkv.server.log.Consistency;
+import org.consulkv.server.operation.Action;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.codec.CallMethod;
+import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// Serves a server's own agent, and the calls of other agents. The own agent needs no token: each
 /// of its checks was bound by a caller that may write its node.
 ///
 /// Threading: thread-safe.
-public final class ServerKeyCheckClient implements KeyCheckClient {
+public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
   /// Three bytes for each UTF-16 unit, and the ids and statuses.
   private static final int MAX_REPORT_BYTES = 4 * MAX_OUTPUTS_LENGTH;
 
@@ -62,7 +68,7 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
     this.claims = claims;
     this.fences = fences;
     node = server.config().nodeName();
-    var renewal = new ResultBatch(node, List.of(), false, "", LeaderFences.NONE, true);
+    var renewal = new ResultBatch(node, List.of(), false, "", LeaderFences.NONE, true, "");
     writer = new FencedWriter(() -> serverReport(renewal), router::nanos);
   }
 
@@ -71,14 +77,18 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
     return writer;
   }
 
-  @Override
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
-  public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
-    var started = start(Caller.SYSTEM, new KeyCheckOperations.Assigned(node, digest, from));
+  private CompletableFuture<AssignmentPage> awaitHere(String owner, long digest, String from) {
+    var started = start(Caller.SYSTEM, new KeyCheckOperations.Assigned(owner, digest, from));
     var page = started.thenCompose(query -> query).thenApply(Indexed::value);
     var _ = started.thenAccept(query -> page.whenComplete((_, _) -> query.cancel(false)));
+    return page;
+  }
+
+  @Override
+  public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
     return UnusableStateException.orElse(
-        page,
+        awaitHere(node, digest, from),
         () ->
             RemoteKeyCheckClient.awaitAssigned(
                 router,
@@ -89,7 +99,51 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
   @Override
   public CompletableFuture<Void> report(List<CheckResult> results) {
     return writer.write(fence ->
-        serverReport(new ResultBatch(node, results, false, "", fence, false)).thenAccept(_ -> {}));
+        serverReport(new ResultBatch(node, results, false, "", fence, false, ""))
+            .thenAccept(_ -> {}));
+  }
+
+  @Override
+  public CompletableFuture<Void> moveFrom(String formerNode) {
+    return serverReport(
+            new ResultBatch(node, List.of(), false, "", LeaderFences.NONE, false, formerNode))
+        .thenAccept(_ -> {});
+  }
+
+  /// Runs the checks of the servers whenever this one leads.
+  ///
+  /// @param start returns the action that stops them
+  void whileLeading(Function<KeyCheckClient, Runnable> start) {
+    server.serverProbes().runWith(term -> start.apply(new OfServers(term)));
+  }
+
+  /// Never forwards: results count only if this server is still the leader.
+  private final class OfServers implements KeyCheckClient {
+    private final ServerProbes.Term term;
+
+    OfServers(ServerProbes.Term term) {
+      this.term = term;
+    }
+
+    @Override
+    public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
+      return awaitHere(OwnCheck.SERVERS, digest, from);
+    }
+
+    /// The barrier keeps the failures that a cut-off leader sees out of its log, from where a later
+    /// election could commit them.
+    @Override
+    public CompletableFuture<Void> report(List<CheckResult> results) {
+      return server
+          .operations()
+          .barrier(Consistency.CONSISTENT)
+          .thenComposeAsync(_ -> term.report(results), CallWorkers::execute);
+    }
+
+    @Override
+    public Optional<CheckStatus> resumedStatus(String id) {
+      return term.status(id).flatMap(CheckStatus::of);
+    }
   }
 
   public void addTo(RpcMethods methods, RequestLimiter limiter) {
@@ -133,17 +187,20 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
         .on(
             method.name(),
             request ->
-                RpcErrors.translate(() ->
-                    store
-                        .apply(method.decodeRequest(request))
-                        .thenApply(fence -> new ResultsStored(fence, false))
-                        .exceptionallyCompose(ServerKeyCheckClient::stale)
-                        .thenApply(method::encodeResponse)));
+                RpcErrors.translate(() -> {
+                  ResultBatch batch = method.decodeRequest(request);
+                  return store
+                      .apply(batch)
+                      .thenApply(
+                          fence -> new ResultsStored(fence, false, !batch.formerNode().isEmpty()))
+                      .exceptionallyCompose(ServerKeyCheckClient::stale)
+                      .thenApply(method::encodeResponse);
+                }));
   }
 
   private static CompletableFuture<ResultsStored> stale(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof StaleFenceException
-        ? CompletableFuture.completedFuture(new ResultsStored(LeaderFences.NONE, true))
+        ? CompletableFuture.completedFuture(new ResultsStored(LeaderFences.NONE, true, false))
         : CompletableFuture.failedFuture(failure);
   }
 
@@ -206,7 +263,10 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
         () -> server.operations().run(Caller.SYSTEM, operation(batch)));
   }
 
-  private static KeyCheckOperations.Report operation(ResultBatch batch) {
+  private static Action<Void> operation(ResultBatch batch) {
+    if (!batch.renewFence() && !batch.formerNode().isEmpty()) {
+      return new MoveChecks(batch.formerNode(), batch.node());
+    }
     return new KeyCheckOperations.Report(
         batch.node(), batch.renewFence() ? List.of() : batch.results());
   }
@@ -224,12 +284,19 @@ public final class ServerKeyCheckClient implements KeyCheckClient {
     }
     var forwarded =
         new ResultBatch(
-            batch.node(), batch.results(), true, batch.token(), batch.fence(), batch.renewFence());
+            batch.node(),
+            batch.results(),
+            true,
+            batch.token(),
+            batch.fence(),
+            batch.renewFence(),
+            batch.formerNode());
     return router
         .toLeader(RemoteKeyCheckClient.call(router, method, forwarded))
         .thenCompose(answer ->
             answer.isPresent()
-                ? CompletableFuture.completedFuture(RemoteKeyCheckClient.fenceOf(answer.get()))
+                ? CompletableFuture.completedFuture(
+                    RemoteKeyCheckClient.fenceOf(batch, answer.get()))
                 : here(batch, report));
   }
 

@@ -1,9 +1,12 @@
 package org.consulkv.cli.kv;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.json.JsonObject;
@@ -13,6 +16,8 @@ import org.consulkv.cli.json.JsonObject;
 final class BindingFlags {
   private final Flag named;
   private final Flag deleteAfter;
+  private final Flag probeFrom;
+  private final List<Flag> targets;
   private final List<Flag> ownValues;
   private final List<Flag> switches;
 
@@ -20,11 +25,25 @@ final class BindingFlags {
     named = flags.list("check", "[NODE/]ID", "Binds the key to an existing check");
     deleteAfter =
         flags.string("delete-after", "DURATION", "Deletes the key after it was critical this long");
+    probeFrom =
+        flags.string(
+            "probe-from", "WHO", "Who probes: agent (the one that you call; default) or servers");
+    targets =
+        List.of(
+            flags.string(
+                "http",
+                "URL",
+                "Gives the key a check that requests this URL, as in http://{value}/ready"),
+            flags.string(
+                "tcp",
+                "HOST:PORT",
+                "Gives the key a check that connects to this address, or to {value}"),
+            flags.string(
+                "grpc",
+                "HOST:PORT",
+                "Gives the key a check that uses gRPC's health call; accepts {value}"));
     ownValues =
         List.of(
-            flags.string("http", "URL", "Gives the key a check that requests this URL"),
-            flags.string("tcp", "HOST:PORT", "Gives the key a check that connects to this address"),
-            flags.string("grpc", "HOST:PORT", "Gives the key a check that uses gRPC's health call"),
             flags.string(
                 "check-ttl", "DURATION", "Gives the key a check that needs a heartbeat this often"),
             flags.string(
@@ -46,35 +65,63 @@ final class BindingFlags {
   }
 
   boolean isSet() {
-    return named.isSet() || deleteAfter.isSet() || hasOthersThanNamed();
+    return named.isSet() || deleteAfter.isSet() || probeFrom.isSet() || hasOthersThanNamed();
   }
 
   Request addTo(Request request) {
     for (String check : named.all()) {
       request.param(named.name(), check);
     }
-    Stream.concat(ownValues.stream(), Stream.of(deleteAfter))
+    Stream.of(targets, ownValues, List.of(deleteAfter, probeFrom))
+        .flatMap(List::stream)
         .filter(Flag::isSet)
         .forEach(flag -> request.param(flag.name(), flag.text()));
     switches.stream().filter(Flag::isOn).forEach(flag -> request.param(flag.name(), ""));
     return request;
   }
 
+  /// Points out the traps of the check that was just written with this value.
+  void advise(byte[] value, Terminal terminal) {
+    for (Flag target : targets.stream().filter(Flag::isSet).toList()) {
+      String text = new String(value, StandardCharsets.UTF_8);
+      boolean followsValue = ProbeTarget.followsValue(target.text());
+      String address = followsValue ? text : ProbeTarget.address(target.text());
+      if (!followsValue && ProbeTarget.isAddress(text)) {
+        terminal.error(
+            "Warning: the check keeps probing "
+                + address
+                + " when the value changes. To probe the value, write {value} in place of that"
+                + " address in -"
+                + target.name()
+                + ".");
+      }
+      if (!probeFrom.isSet() && !ProbeTarget.isLocal(address)) {
+        terminal.error(
+            "Note: only this agent probes, and the key is critical while it is down."
+                + " With -probe-from=servers, another server takes over.");
+      }
+    }
+  }
+
   /// Returns the binding in JSON, with this definition as the key's own check.
   JsonObject with(JsonObject definition) {
     if (hasOthersThanNamed()) {
       throw new CommandError(
-          "Error! -check-file can be combined only with -check and -delete-after");
+          "Error! -check-file can be combined only with -check, -probe-from and -delete-after");
     }
     JsonObject binding =
         new JsonObject()
             .put("Checks", named.all().stream().map(BindingFlags::reference).toList())
             .put("Check", definition);
+    if (probeFrom.isSet()) {
+      binding.put("ProbeFrom", probeFrom.text());
+    }
     return deleteAfter.isSet() ? binding.put("DeleteAfter", deleteAfter.text()) : binding;
   }
 
   private boolean hasOthersThanNamed() {
-    return ownValues.stream().anyMatch(Flag::isSet) || switches.stream().anyMatch(Flag::isOn);
+    return Stream.concat(targets.stream(), ownValues.stream()).anyMatch(Flag::isSet)
+        || switches.stream().anyMatch(Flag::isOn);
   }
 
   private static JsonObject reference(String check) {

@@ -46,7 +46,12 @@ final class ExportedBindings implements AutoCloseable {
       binding.put("Checks", named.stream().map(ExportedBindings::reference).toList());
     }
     for (JsonObject check : own) {
-      binding.put("Check", check.object("Definition")).put(OWN_NODE, check.text("Node"));
+      binding.put("Check", check.object("Definition"));
+      if (check.text("ProbeFrom").isEmpty()) {
+        binding.put(OWN_NODE, check.text("Node"));
+      } else {
+        binding.put("ProbeFrom", check.text("ProbeFrom"));
+      }
     }
     String deleteAfter = health.text("DeleteAfter");
     return deleteAfter.isEmpty() ? binding : binding.put("DeleteAfter", deleteAfter);

@@ -37,11 +37,14 @@ public final class KvBind extends ClientCommand {
         """
         The options replace all checks of the key; its value and ModifyIndex stay. A key
         can name existing checks, of the agent's node unless you give NODE. It can also
-        have one check of its own, which belongs to the agent that you call. FILE has
-        the fields of a request to /v1/agent/check/register.
+        have one check of its own, which the agent that you call probes. With
+        -probe-from=servers, the check survives the loss of any one machine.
+
+        In a target, {value} stands for the value of the key, which must then be
+        HOST:PORT. FILE has the fields of a request to /v1/agent/check/register.
         """,
         "consul kv bind -check=service:db config/db/primary",
-        "consul kv bind -tcp=10.0.0.5:8080 -delete-after=1h backends/a");
+        "consul kv bind -tcp={value} -probe-from=servers -delete-after=1h backends/a");
   }
 
   @Override

@@ -55,7 +55,7 @@ public final class KvPut extends ClientCommand {
         """,
         "consul kv put app/color blue",
         "consul kv put -ttl=30s workers/a idle",
-        "consul kv put -http=http://10.0.0.5:8080/ready backends/a 10.0.0.5:8080",
+        "consul kv put -http=http://{value}/ready -probe-from=servers backends/a 10.0.0.5:8080",
         "consul kv put -cas -modify-index=42 app/settings @settings.json");
   }
 
@@ -89,6 +89,14 @@ public final class KvPut extends ClientCommand {
     if (ttl.isSet()) {
       request.param("ttl", ttl.text());
     }
+    int status = send(request, key, terminal);
+    if (status == ExitCode.OK) {
+      binding.advise(value, terminal);
+    }
+    return status;
+  }
+
+  private int send(Request request, String key, Terminal terminal) {
     if (fence.isOn()) {
       return acquireWithFence(request, terminal);
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.ProbeTargets;
 import org.consulkv.config.definition.CheckJson;
@@ -63,7 +64,8 @@ public final class BindingReader {
   /// The names of all parameters that belong to a binding.
   static final List<String> PARAMETERS =
       Stream.concat(
-              Stream.of("check", "delete-after", "no-checks"), OPTIONS.stream().map(Option::name))
+              Stream.of("check", "delete-after", "no-checks", "probe-from"),
+              OPTIONS.stream().map(Option::name))
           .toList();
 
   private static final JsonMapping<CheckDefinition> INTERVAL =
@@ -93,15 +95,20 @@ public final class BindingReader {
     ObjectNode fields = ownFields(query);
     try {
       return binding(
-          checks, fields.isEmpty() ? null : own(call, JsonObject.of(fields)), deleteAfter);
+          checks,
+          own(
+              call,
+              fields.isEmpty() ? null : JsonObject.of(fields),
+              query.has("probe-from") ? text(query, "probe-from") : ""),
+          deleteAfter);
     } catch (JsonDecodeException e) {
       throw ApiCall.badRequest("Invalid check: " + e.getMessage());
     }
   }
 
-  /// Reads an object with the fields `Checks`, `Check` and `DeleteAfter`.
+  /// Reads an object with the fields `Checks`, `Check`, `ProbeFrom` and `DeleteAfter`.
   public static Binding fromJson(ApiCall call, JsonObject fields) throws JsonDecodeException {
-    fields.onlyKnows(List.of("Checks", "Check", "DeleteAfter"));
+    fields.onlyKnows(List.of("Checks", "Check", "ProbeFrom", "DeleteAfter"));
     List<CheckRef> checks = new ArrayList<>();
     for (JsonObject check : fields.objects("Checks")) {
       check.onlyKnows(List.of("Node", "CheckID"));
@@ -111,7 +118,7 @@ public final class BindingReader {
     JsonObject own = fields.object("Check");
     return binding(
         checks,
-        own == null ? null : own(call, own),
+        own(call, own, fields.text("ProbeFrom")),
         deleteAfter == null || deleteAfter.isZero()
             ? Duration.ZERO
             : KvParameters.ttl("DeleteAfter", GoDuration.format(deleteAfter)));
@@ -136,7 +143,36 @@ public final class BindingReader {
     return new CheckRef(node.isEmpty() ? agentNode(call) : node, id);
   }
 
-  private static OwnCheck own(ApiCall call, JsonObject fields) throws JsonDecodeException {
+  /// @param probeFrom empty for the default
+  private static @Nullable OwnCheck own(ApiCall call, @Nullable JsonObject fields, String probeFrom)
+      throws JsonDecodeException {
+    if (!List.of("", "agent", "servers").contains(probeFrom)) {
+      throw KvParameters.invalid("probe-from", probeFrom, "agent or servers");
+    }
+    CheckDefinition definition = fields == null ? null : definition(fields);
+    if (!probeFrom.isEmpty() && (definition == null || definition.type().equals("ttl"))) {
+      throw ApiCall.badRequest(
+          "Invalid probe-from: needs a check of the type " + Choices.list(PROBES));
+    }
+    if (definition == null) {
+      return null;
+    }
+    String target = definition.http() + definition.tcp() + definition.grpc();
+    if (target.contains(ProbeTarget.VALUE) && !ProbeTarget.followsValue(target)) {
+      throw ApiCall.badRequest(
+          "Invalid check: {value} stands for HOST:PORT and for no other part of the target,"
+              + " as in tcp={value} or http=http://{value}/ready");
+    }
+    if (!probeFrom.equals("servers")) {
+      return OwnChecks.of(agentNode(call), definition);
+    }
+    if (ProbeTarget.isLocal(ProbeTarget.address(target))) {
+      throw ApiCall.badRequest("Invalid check: " + ProbeTarget.NOT_FROM_SERVERS);
+    }
+    return OwnChecks.of(OwnCheck.SERVERS, definition);
+  }
+
+  private static CheckDefinition definition(JsonObject fields) throws JsonDecodeException {
     if (CheckJson.hasInvalidStatus(fields)) {
       throw ApiCall.badRequest("Bad check status");
     }
@@ -152,7 +188,7 @@ public final class BindingReader {
     if (fault.isPresent()) {
       throw ApiCall.badRequest("Invalid check: " + fault.get());
     }
-    return OwnChecks.of(agentNode(call), definition);
+    return definition;
   }
 
   /// In another datacenter, the agent's name would mean another node, or none.

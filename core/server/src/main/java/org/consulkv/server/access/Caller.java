@@ -60,9 +60,14 @@ public final class Caller {
   public void require(Permission permission) {
     Optional<Denial> denial = permission.denial(authorizer());
     if (denial.isPresent()) {
-      audit.denied();
-      throw new PermissionDeniedException(denial.get(), accessor());
+      throw denied(denial.get());
     }
+  }
+
+  /// Reports a denial to the audit log, and returns the error to throw.
+  public PermissionDeniedException denied(Denial denial) {
+    audit.denied();
+    return new PermissionDeniedException(denial, accessor());
   }
 
   public boolean has(Permission permission) {

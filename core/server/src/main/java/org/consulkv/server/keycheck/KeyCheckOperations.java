@@ -30,6 +30,7 @@ import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.ValueTargets;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ public final class KeyCheckOperations {
   public record Assigned(String node, long digest, String from) implements Read<AssignmentPage> {
     @Override
     public Permission permission(Context context) {
-      return AgentPermissions.toWriteNode(node);
+      return toRunChecksOf(node);
     }
 
     @Override
@@ -70,21 +71,23 @@ public final class KeyCheckOperations {
       Snapshot state = context.snapshot();
       return from.isEmpty() && currentDigest(context) == digest
           ? state.indexed(0, new AssignmentPage(false, List.of(), "", state.restoreIndex()))
-          : state.indexed(state.index() + 1, page(context, state.restoreIndex()));
+          : state.indexed(state.index() + 1, page(context));
     }
 
     private long currentDigest(ReadContext context) {
+      Snapshot state = context.snapshot();
       long sum = 0;
       TreeScan<BoundKey> rows = scan(context);
-      for (Assignment check = next(rows, _ -> false);
+      for (Assignment check = next(state, rows, _ -> false);
           check != null;
-          check = next(rows, _ -> false)) {
+          check = next(state, rows, _ -> false)) {
         sum += check.digest();
       }
       return sum;
     }
 
-    private AssignmentPage page(ReadContext context, long restoreIndex) {
+    private AssignmentPage page(ReadContext context) {
+      Snapshot state = context.snapshot();
       TreeScan<BoundKey> rows = scan(context);
       Access access = KvPermissions.toSeeNames(context);
       Predicate<Key> named =
@@ -92,12 +95,13 @@ public final class KeyCheckOperations {
       rows.skipTo(Index.nameKey(node, from));
       List<Assignment> checks = new ArrayList<>();
       long bytes = 0;
-      Assignment check = next(rows, named);
-      for (; check != null && bytes < PAGE_BYTES; check = next(rows, named)) {
+      Assignment check = next(state, rows, named);
+      for (; check != null && bytes < PAGE_BYTES; check = next(state, rows, named)) {
         checks.add(check);
         bytes += BYTES_PER_CHECK + check.definition().length() + 3L * check.key().length();
       }
-      return new AssignmentPage(true, checks, check == null ? "" : check.id(), restoreIndex);
+      return new AssignmentPage(
+          true, checks, check == null ? "" : check.id(), state.restoreIndex());
     }
 
     private TreeScan<BoundKey> scan(ReadContext context) {
@@ -106,14 +110,15 @@ public final class KeyCheckOperations {
           .prefix(BindingTables.OWN_CHECK, Index.nameKey(node), context.watches());
     }
 
-    private static @Nullable Assignment next(TreeScan<BoundKey> rows, Predicate<Key> named) {
+    private static @Nullable Assignment next(
+        Snapshot state, TreeScan<BoundKey> rows, Predicate<Key> named) {
       for (BoundKey row = rows.next(); row != null; row = rows.next()) {
         OwnCheck own = row.binding().own();
         if (own != null && isProbed(row)) {
           return new Assignment(
               row.ownId(),
               own.type(),
-              own.definition(),
+              ValueTargets.definition(state, row),
               named.test(row.key()) ? KeyHealthLog.nameOf(row.key()) : "");
         }
       }
@@ -136,7 +141,7 @@ public final class KeyCheckOperations {
 
     @Override
     public Permission permission(Context context) {
-      return AgentPermissions.toWriteNode(node);
+      return toRunChecksOf(node);
     }
 
     @Override
@@ -151,8 +156,7 @@ public final class KeyCheckOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      List<CheckResult> changes =
-          results.stream().filter(result -> isChange(context.snapshot(), result)).toList();
+      List<CheckResult> changes = changes(context.snapshot());
       if (changes.isEmpty()) {
         return CompletableFuture.completedFuture(null);
       }
@@ -161,6 +165,10 @@ public final class KeyCheckOperations {
           .automatic()
           .propose(new ExtendedKvCommand.Report(node, changes))
           .thenAccept(_ -> {});
+    }
+
+    List<CheckResult> changes(Snapshot state) {
+      return results.stream().filter(result -> isChange(state, result)).toList();
     }
 
     private boolean isChange(Snapshot state, CheckResult result) {
@@ -205,6 +213,12 @@ public final class KeyCheckOperations {
           .heartbeat(bound, Objects.requireNonNull(bound.binding().own()), status, note)
           .thenAccept(_ -> {});
     }
+  }
+
+  private static Permission toRunChecksOf(String node) {
+    return node.equals(OwnCheck.SERVERS)
+        ? Permission.of(Resource.NODE, Access.WRITE)
+        : AgentPermissions.toWriteNode(node);
   }
 
   private static boolean isProbed(BoundKey row) {

@@ -9,6 +9,7 @@ import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.health.HealthReport.CheckReport;
+import org.consulkv.state.kv.Binding.OwnCheck;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how much of a key's health a caller sees who may read the key. Status and time are
@@ -46,7 +47,10 @@ public enum HealthVisibility {
       } else if (check.definition().isEmpty()) {
         shown.add(check);
       } else {
-        boolean allowed = caller.allows(Resource.NODE, nodeAccess, node);
+        boolean allowed =
+            node.equals(OwnCheck.SERVERS)
+                ? caller.allows(Resource.NODE, nodeAccess)
+                : caller.allows(Resource.NODE, nodeAccess, node);
         filtered |= !allowed;
         shown.add(allowed && this == FULL ? check : check.withoutDefinition());
       }

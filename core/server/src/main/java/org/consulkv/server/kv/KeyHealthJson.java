@@ -16,6 +16,7 @@ import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.health.HealthReport.CheckReport;
 import org.consulkv.state.health.KeyHealth.CheckState;
 import org.consulkv.state.health.KeyHealth.Role;
+import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class KeyHealthJson {
           .field("CheckID", "state.id")
           .field("Type")
           .field("Target", OMIT_EMPTY)
+          .computed("ProbeFrom", TEXT, check -> probeFrom(check.state()), OMIT_EMPTY)
           .field("Definition", DOCUMENT.from(Bytes::toUtf8), OMIT_EMPTY)
           .computed("Status", TEXT, check -> check.state().status())
           .computed("Missing", FLAG, check -> isMissing(check.state()))
@@ -58,6 +60,10 @@ public final class KeyHealthJson {
           .include("health", BRIEF.change("Checks", CHECK.list()));
 
   private KeyHealthJson() {}
+
+  private static String probeFrom(CheckState check) {
+    return check.role() == Role.OWN && check.node().equals(OwnCheck.SERVERS) ? "servers" : "";
+  }
 
   /// A key's own check exists even before its first result.
   private static boolean isMissing(CheckState check) {

@@ -12,6 +12,7 @@ import org.consulkv.server.access.ResultFilter;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.server.operation.ReadContext;
 import org.consulkv.server.settings.AclSettings;
 import org.consulkv.state.StateView;
@@ -50,7 +51,7 @@ public final class KvPermissions {
 
   /// Binds a key to checks, besides the permission to write it. Every reader of the key sees the
   /// status of the named checks, and an agent connects wherever the key's own check says.
-  public static Permission bind(StateView state, Binding binding) {
+  public static Permission bind(StateView state, ProbePermissions probes, Binding binding) {
     List<Permission> needed = new ArrayList<>();
     for (Binding.CheckRef check : binding.checks()) {
       needed.add(Permission.of(Resource.NODE, Access.READ, check.node()));
@@ -58,7 +59,7 @@ public final class KvPermissions {
     }
     Binding.OwnCheck own = binding.own();
     if (own != null) {
-      needed.add(Permission.of(Resource.NODE, Access.WRITE, own.node()));
+      needed.add(probes.toProbeFrom(own.node()));
     }
     return Permission.all(needed);
   }

@@ -10,6 +10,7 @@ import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryCommand;
@@ -68,7 +69,7 @@ public final class KvWrites {
     @Override
     public Permission permission(Context context) {
       Permission key = KvPermissions.write(key(), false);
-      return binding == null ? key : key.and(KvPermissions.bind(context.snapshot(), binding));
+      return binding == null ? key : key.and(toBind(context, binding));
     }
 
     @Override
@@ -93,7 +94,7 @@ public final class KvWrites {
   public record Bind(Key key, Binding binding) implements OfKey<Boolean> {
     @Override
     public Permission permission(Context context) {
-      return KvPermissions.write(key, false).and(KvPermissions.bind(context.snapshot(), binding));
+      return KvPermissions.write(key, false).and(toBind(context, binding));
     }
 
     @Override
@@ -176,6 +177,11 @@ public final class KvWrites {
           .log("purging the former values of a key");
       return context.propose(new HistoryCommand.Purge(key)).thenApply(_ -> true);
     }
+  }
+
+  private static Permission toBind(Context context, Binding binding) {
+    return KvPermissions.bind(
+        context.snapshot(), context.component(ProbePermissions.class), binding);
   }
 
   private static Binding confined(Context context, Binding binding) {

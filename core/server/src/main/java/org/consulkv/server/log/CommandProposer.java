@@ -15,7 +15,6 @@ import org.consulkv.server.memory.MemoryGuard;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.store.CommandCodec;
@@ -118,7 +117,7 @@ public final class CommandProposer {
     try {
       NameValidator.require(command);
       long estimated = CommandSize.of(command, snapshots.get());
-      encoded = CommandCodec.encode(logged, stamper.stamp(command, author));
+      encoded = CommandCodec.encode(logged, stamper.stamp(logged, author));
       bytes = Math.max(estimated, encoded.length());
       memory.admit(command, bytes);
       if (estimated > 0) { // more than keys and values, which decoders do not limit
@@ -192,8 +191,7 @@ public final class CommandProposer {
     Supplier<CompletableFuture<Outcome>> proposal =
         () -> slow.inTurn(command, () -> log.propose(encoded));
     return upgrade.isRequiredFor(command)
-        ? requireStateVersion(StateVersion.requiredBy(command))
-            .thenCompose(_ -> wait.call(proposal))
+        ? requireStateVersion(command.requiredVersion()).thenCompose(_ -> wait.call(proposal))
         : wait.call(proposal);
   }
 

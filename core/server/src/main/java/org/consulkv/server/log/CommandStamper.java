@@ -10,6 +10,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
@@ -51,7 +52,8 @@ public final class CommandStamper {
   }
 
   /// Returns null if the command needs no stamp.
-  @Nullable Stamp stamp(Command command, Supplier<String> author) {
+  @Nullable Stamp stamp(Command logged, Supplier<String> author) {
+    Command command = logged instanceof AuthorizedCommand it ? it.command() : logged;
     Snapshot snapshot = state.get(); // before the clock is read
     Stamp.ClockReading reading =
         command instanceof ExtendedKvCommand
@@ -62,14 +64,16 @@ public final class CommandStamper {
     if (historyConfigured || HistoryQueries.isEnabled(snapshot)) {
       return new Stamp(clock.now().toEpochMilli(), author.get(), reading);
     }
-    return reading != null || mayChangeChecks(command)
+    return reading != null || mayChangeChecks(logged)
         ? new Stamp(clock.now().toEpochMilli(), "", reading)
         : null;
   }
 
   private static boolean mayChangeChecks(Command command) {
     return switch (command) {
-      case AuthorizedCommand authorized -> mayChangeChecks(authorized.command());
+      case AuthorizedCommand authorized ->
+          mayChangeChecks(authorized.command())
+              || authorized.owners().stream().anyMatch(it -> it.kind() == Ownership.Kind.PROBES);
       case CatalogCommand.Register _, TxnCommand _ -> true;
       default -> false;
     };

@@ -48,17 +48,17 @@ public final class StateUpgrade {
     this.calls = calls;
   }
 
-  /// Raises a new cluster's state to the latest version. Called when this server becomes the
-  /// leader; if it loses leadership before that is done, the next leader repeats it.
+  /// Logs the version of a new cluster's state when this server becomes the leader. It is the first
+  /// one, so that all releases can join, and read its data until it uses a later feature.
   public void start() {
     if (state.get().isNew()) {
-      var _ = log.propose(CommandCodec.encode(new Command.RaiseVersion(StateVersion.latest())));
+      var _ = log.propose(CommandCodec.encode(new Command.RaiseVersion(StateVersion.FIRST)));
     }
   }
 
   /// Whether the command needs a later version than the state has.
   boolean isRequiredFor(Command command) {
-    return StateVersion.requiredBy(command) > state.get().version();
+    return command.requiredVersion() > state.get().version();
   }
 
   /// Completes when the state has this version. Fails with an [ApiException] that names a server

@@ -1,11 +1,14 @@
 package org.consulkv.server.operation;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.consulkv.server.access.Caller;
 import org.consulkv.server.log.CommandProposer;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.store.Store;
 
 /// An operation's access to the server. Only the executor creates it, so an operation cannot run in
@@ -34,7 +37,19 @@ public final class Context {
 
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
-    return component(CommandProposer.class).propose(command, caller::accessor);
+    Function<List<Ownership>, CompletableFuture<Outcome>> propose =
+        grants -> component(CommandProposer.class).propose(command, caller::accessor, grants);
+    return propose
+        .apply(List.of())
+        .thenCompose(outcome ->
+            component(ProbePermissions.class)
+                .authorize(
+                    outcome,
+                    caller.authorizer(),
+                    propose,
+                    (_, denial) -> {
+                      throw caller.denied(denial);
+                    }));
   }
 
   /// Completes with the result when the store has settled. The next write of a caller that has

@@ -4,14 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.consulkv.server.access.Authorizer;
+import org.consulkv.server.access.Denial;
 import org.consulkv.server.error.ApiException;
 import org.consulkv.server.error.ErrorKind;
 import org.consulkv.server.kv.LockDelays;
 import org.consulkv.server.log.CommandProposer;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnApply;
 import org.consulkv.state.txn.TxnCommand;
@@ -26,11 +33,17 @@ public final class Transactions {
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;
   private final LockDelays lockDelays;
+  private final ProbePermissions probes;
   private final int limit;
 
   /// @param limit maximum number of operations in a transaction
   public Transactions(
-      CommandProposer writes, Supplier<Snapshot> state, LockDelays lockDelays, int limit) {
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      LockDelays lockDelays,
+      ProbePermissions probes,
+      int limit) {
+    this.probes = probes;
     this.writes = writes;
     this.state = state;
     this.lockDelays = lockDelays;
@@ -62,12 +75,35 @@ public final class Transactions {
 
   private CompletableFuture<Outcome> propose(
       Authorizer caller, TxnCommand transaction, Supplier<String> author) {
-    var permissions = new TxnPermissions(caller, state.get());
+    var permissions = new TxnPermissions(caller, state.get(), probes);
     List<Failure> denied = permissions.denied(transaction);
     List<Failure> refused = denied.isEmpty() ? refused(transaction) : denied;
-    return refused.isEmpty()
-        ? writes.propose(permissions.confined(transaction), author, permissions.owners())
-        : CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
+    if (!refused.isEmpty()) {
+      return CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
+    }
+    TxnCommand confined = permissions.confined(transaction);
+    Function<List<Ownership>, CompletableFuture<Outcome>> propose =
+        grants ->
+            writes.propose(
+                confined,
+                author,
+                Stream.concat(permissions.owners().stream(), grants.stream()).toList());
+    return propose
+        .apply(List.of())
+        .thenCompose(outcome ->
+            probes.authorize(
+                outcome, caller, propose, (key, denial) -> deniedWrite(transaction, key, denial)));
+  }
+
+  private static Outcome deniedWrite(TxnCommand transaction, Key key, Denial denial) {
+    List<TxnOp> operations = transaction.operations();
+    int position =
+        IntStream.range(0, operations.size())
+            .filter(i ->
+                operations.get(i) instanceof TxnOp.KvOp kv && kv.writes() && kv.key().equals(key))
+            .findFirst()
+            .orElseThrow();
+    return new TxnOutcome.RolledBack(List.of(new Failure(position, denial.message(""))));
   }
 
   /// Executes a transaction that only reads.

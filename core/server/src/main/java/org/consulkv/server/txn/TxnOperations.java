@@ -8,6 +8,7 @@ import org.consulkv.server.access.Caller;
 import org.consulkv.server.access.Permission;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
@@ -40,7 +41,9 @@ public final class TxnOperations {
       Authorizer rules = caller.authorizer();
       CompletableFuture<TxnOutcome> outcome;
       if (transaction.readOnly()) {
-        List<Failure> denied = new TxnPermissions(rules, context.snapshot()).denied(transaction);
+        List<Failure> denied =
+            new TxnPermissions(rules, context.snapshot(), context.component(ProbePermissions.class))
+                .denied(transaction);
         outcome =
             CompletableFuture.completedFuture(
                 denied.isEmpty()
@@ -78,7 +81,12 @@ public final class TxnOperations {
       var _ = context.component(Transactions.class).check(transaction);
       Snapshot state = context.snapshot();
       return CompletableFuture.completedFuture(
-          new TxnPermissions(context.caller().authorizer(), state).denied(transaction).isEmpty()
+          new TxnPermissions(
+                      context.caller().authorizer(),
+                      state,
+                      context.component(ProbePermissions.class))
+                  .denied(transaction)
+                  .isEmpty()
               && ResultSize.mayExceed(limitBytes, state, transaction, requestBytes));
     }
   }

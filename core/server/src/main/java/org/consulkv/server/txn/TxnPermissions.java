@@ -12,6 +12,7 @@ import org.consulkv.server.catalog.CatalogPermissions;
 import org.consulkv.server.catalog.CatalogWriteAccess;
 import org.consulkv.server.kv.HealthVisibility;
 import org.consulkv.server.kv.KvPermissions;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Binding;
@@ -32,10 +33,12 @@ final class TxnPermissions {
 
   private final Authorizer caller;
   private final StateView state;
+  private final ProbePermissions probes;
   private final CatalogWriteAccess catalog;
 
   /// @param state the present one, which says whose service an id is
-  TxnPermissions(Authorizer caller, StateView state) {
+  TxnPermissions(Authorizer caller, StateView state, ProbePermissions probes) {
+    this.probes = probes;
     this.caller = caller;
     this.state = state;
     catalog = new CatalogWriteAccess(caller, state);
@@ -62,7 +65,9 @@ final class TxnPermissions {
     return switch (operation) {
       case TxnOp.KvOp kv -> {
         Binding binding = kv.binding();
-        yield binding == null ? onKey(kv) : onKey(kv).and(KvPermissions.bind(state, binding));
+        yield binding == null
+            ? onKey(kv)
+            : onKey(kv).and(KvPermissions.bind(state, probes, binding));
       }
       case TxnOp.NodeOp(var verb, var node) ->
           verb.writes() ? catalog.toWrite(node) : Permission.NONE;

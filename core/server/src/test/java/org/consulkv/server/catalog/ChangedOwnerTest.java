@@ -18,8 +18,10 @@ import org.consulkv.server.access.Permission;
 import org.consulkv.server.access.ResolvedToken;
 import org.consulkv.server.access.Resource;
 import org.consulkv.server.access.Rule;
+import org.consulkv.server.membership.FakeClusterMembers;
 import org.consulkv.server.operation.Action;
 import org.consulkv.server.operation.Context;
+import org.consulkv.server.operation.ProbePermissions;
 import org.consulkv.server.txn.Transactions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -150,7 +152,12 @@ class ChangedOwnerTest {
   void deniesATransactionForTheNewOwner() {
     server.server.writes().propose(service("s", "db")).join();
     var transactions =
-        new Transactions(server.server.writes(), this::state, server.server.lockDelays(), 64);
+        new Transactions(
+            server.server.writes(),
+            this::state,
+            server.server.lockDelays(),
+            new ProbePermissions(new FakeClusterMembers()),
+            64);
     var delete = new TxnOp.ServiceOp(CatalogVerb.DELETE, Service.of("n", "s", "web", 0));
 
     assertThat(transactions.write(WEB, new TxnCommand(List.of(delete)), () -> "").join())

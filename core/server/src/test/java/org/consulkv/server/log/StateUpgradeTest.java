@@ -33,29 +33,31 @@ import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.autopilot.AutopilotConfig;
-import org.consulkv.state.configentry.ConfigCommand;
-import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigOutcome;
-import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
-import org.consulkv.testkit.release.NextRelease;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@ExtendWith(NextRelease.class)
 class StateUpgradeTest {
   private static final Command NEW =
-      new ConfigCommand.Set(ConfigEntry.of("proxy-defaults", "global", ConfigValue.Fields.NONE));
+      new ExtendedKvCommand.Write(
+          new KvCommand.Set(Key.of("k"), Bytes.EMPTY, 0),
+          Duration.ZERO,
+          new Binding(
+              List.of(),
+              new OwnCheck(OwnCheck.SERVERS, "tcp", "h:1", Bytes.EMPTY, Duration.ZERO, "critical"),
+              Duration.ZERO));
 
   private final Store store = new Store();
   private final DirectLog<Outcome> log = new DirectLog<>(store);
@@ -67,10 +69,10 @@ class StateUpgradeTest {
   private int reports;
 
   @Test
-  void givesANewClusterTheLatestVersion() {
+  void givesANewClusterTheFirstVersion() {
     startServer();
 
-    assertThat(store.snapshot().version()).isEqualTo(StateVersion.latest());
+    assertThat(store.snapshot().version()).isOne();
   }
 
   @Test
@@ -87,7 +89,7 @@ class StateUpgradeTest {
     addServer("s3", false, 2);
     Server server = startOnOldState();
 
-    assertThat(propose(server, NEW)).isInstanceOf(ConfigOutcome.Stored.class);
+    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
 
     assertThat(store.snapshot().version()).isEqualTo(2);
   }
@@ -101,7 +103,7 @@ class StateUpgradeTest {
 
     assertRefused(server, "server s3 runs an older release (state version 1, needed is 2)");
     versions.put("s3", 2);
-    assertThat(propose(server, NEW)).isInstanceOf(ConfigOutcome.Stored.class);
+    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
   }
 
   @Test
@@ -126,23 +128,26 @@ class StateUpgradeTest {
 
     assertRefused(server, "server s4 runs an older release");
     pool.is("s4", Status.LEFT);
-    assertThat(propose(server, NEW)).isInstanceOf(ConfigOutcome.Stored.class);
+    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
   }
 
   @Test
   void callsNoServerOnceTheStateHasTheVersion() {
     Server server = startServer();
+    propose(server, NEW);
     addServer("s2", true, 1);
     int before = reports;
 
-    assertThat(propose(server, NEW)).isInstanceOf(ConfigOutcome.Stored.class);
+    assertThat(propose(server, NEW)).isEqualTo(KvOutcome.DONE);
     assertThat(reports).isEqualTo(before);
   }
 
   @Test
   void restoresANewerStateOnlyWhenAllServersKnowItsVersion(@TempDir Path spool) throws IOException {
     var archive = new ByteArrayOutputStream();
-    new TestServer().server.snapshots().save().writeTo(archive);
+    Server newer = new TestServer().server;
+    propose(newer, new Command.RaiseVersion(StateVersion.latest()));
+    newer.snapshots().save().writeTo(archive);
     addServer("s2", true, 1);
     Server server = startOnOldState();
     long index = store.snapshot().index();

@@ -27,7 +27,15 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
     /// A check. The owner is the current name of its service, or empty for a check of the node.
     CHECK,
     /// A prepared query by its id. The owner is its name, after a mark for templates.
-    QUERY
+    QUERY,
+    /// The caller may direct the probes of this node, or of the servers if the name is empty. It
+    /// has no owner.
+    PROBES
+  }
+
+  /// See [Kind#PROBES].
+  public static Ownership ofProbes(String node) {
+    return new Ownership(Kind.PROBES, node, "", null);
   }
 
   /// Looks up the current owner.
@@ -38,6 +46,7 @@ public record Ownership(Kind kind, String node, String id, @Nullable String owne
           case NODE_ID ->
               Optional.ofNullable(state.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next())
                   .map(Node::name);
+          case PROBES -> Optional.empty();
           case SERVICE -> serviceName(state, node, id);
           case CHECK ->
               state

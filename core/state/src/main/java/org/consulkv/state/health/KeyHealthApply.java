@@ -26,7 +26,8 @@ public final class KeyHealthApply {
     int deleted = 0;
     for (KeyFailure failure : failures) {
       if (txn.first(BindingTables.ID, failure.key())
-          .filter(bound -> KeyFailure.of(txn, bound, reader.health(bound)).contains(failure))
+          .filter(
+              bound -> KeyFailure.of(txn, bound, reader.healthForApply(bound)).contains(failure))
           .isPresent()) {
         KvApply.apply(txn, new KvCommand.Delete(failure.key()));
         deleted++;

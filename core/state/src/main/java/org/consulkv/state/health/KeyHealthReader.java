@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Index;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -85,6 +86,16 @@ public final class KeyHealthReader {
   }
 
   public KeyHealth health(BoundKey bound) {
+    return health(bound, false);
+  }
+
+  /// The health by which commands are applied. While servers of release 1.0.0 may apply them too, a
+  /// TTL check inherits the checks of its node as it does there.
+  KeyHealth healthForApply(BoundKey bound) {
+    return health(bound, view.version() < StateVersion.KEY_PROBES);
+  }
+
+  private KeyHealth health(BoundKey bound, boolean alwaysInherits) {
     Binding binding = bound.binding();
     Set<CheckState> checks = new LinkedHashSet<>();
     binding.checks().forEach(ref -> checks.addAll(named.computeIfAbsent(ref, this::readNamed)));
@@ -94,7 +105,9 @@ public final class KeyHealthReader {
           view.first(BindingTables.STATUS_ID, bound.key(), keyWatches)
               .map(row -> new CheckState(Role.OWN, own.node(), "", row.history(), !row.reported()))
               .orElseGet(() -> missing(Role.OWN, own.node(), "")));
-      checks.addAll(ofNode(own.node()));
+      if (alwaysInherits || own.dependsOnNode()) {
+        checks.addAll(ofNode(own.node()));
+      }
     }
     view.visit(checks.size());
     List<CheckState> ordered = new ArrayList<>(checks);

@@ -2,7 +2,9 @@ package org.consulkv.state.kv;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.ports.Bytes;
+import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that decide the health of a key.
@@ -28,7 +30,7 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
 
   /// A check that exists only for its key, and is not in the catalog.
   ///
-  /// @param node the node whose agent runs it
+  /// @param node the node whose agent runs it, or [#SERVERS]
   /// @param type `http`, `tcp`, `grpc` or `ttl`
   /// @param target the URL or address, for display; empty for a TTL check
   /// @param definition the JSON of the agent's definition of a check; servers only store it
@@ -43,6 +45,9 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
       Duration ttl,
       String initialStatus,
       Duration gracePeriod) {
+    /// In place of a node: the check runs on whichever server leads.
+    public static final String SERVERS = "";
+
     /// A check without a grace period.
     public OwnCheck(
         String node,
@@ -53,6 +58,19 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
         String initialStatus) {
       this(node, type, target, definition, ttl, initialStatus, Duration.ZERO);
     }
+
+    public boolean isOfServers() {
+      return node.equals(SERVERS);
+    }
+
+    /// Whether one agent probes, so that the result is only as good as the health of its node.
+    public boolean dependsOnNode() {
+      return !isOfServers() && ttl.isZero();
+    }
+
+    public OwnCheck withNode(String other) {
+      return new OwnCheck(other, type, target, definition, ttl, initialStatus, gracePeriod);
+    }
   }
 
   public Binding {
@@ -61,5 +79,13 @@ public record Binding(List<CheckRef> checks, @Nullable OwnCheck own, Duration de
 
   public boolean isEmpty() {
     return checks.isEmpty() && own == null;
+  }
+
+  /// The version of the state that can store the binding.
+  public static int requiredVersion(@Nullable Binding binding) {
+    OwnCheck own = binding == null ? null : binding.own();
+    return own != null && (own.isOfServers() || ProbeTarget.followsValue(own.target()))
+        ? StateVersion.KEY_PROBES
+        : StateVersion.FIRST;
   }
 }

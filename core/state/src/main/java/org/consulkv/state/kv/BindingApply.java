@@ -52,7 +52,25 @@ public final class BindingApply {
     if (own == null) {
       return "";
     }
-    StatusHistory history = StatusHistory.EMPTY.with(txn.timeMillis(), own.initialStatus(), "");
+    return register(txn, key, own.initialStatus());
+  }
+
+  /// Restarts a check that probes the value. It gets a new id, so a late result for the old value
+  /// is skipped.
+  static void valueChanged(Transaction txn, Key key) {
+    BoundKey bound = ValueTargets.binding(txn, key).orElse(null);
+    if (bound != null) {
+      removeResult(txn, key);
+      String ownId = register(txn, key, Check.CRITICAL);
+      txn.put(
+          BindingTables.BINDINGS,
+          new BoundKey(key, bound.binding(), ownId, txn.timeMillis(), txn.index()));
+    }
+  }
+
+  /// Stores the first status of a check, and returns its id.
+  private static String register(Transaction txn, Key key, String status) {
+    StatusHistory history = StatusHistory.EMPTY.with(txn.timeMillis(), status, "");
     txn.put(BindingTables.STATUSES, new OwnStatus(key, history, false, txn.index()));
     byte[] hash = Sha256.of(Index.numberKey(txn.index()).concat(key.encoded()).shared());
     return HexFormat.of().formatHex(hash, 0, ID_BYTES);

@@ -17,10 +17,20 @@ public sealed interface ExtendedKvCommand extends Command {
     public Write(KvCommand.ValueWrite write, Duration ttl) {
       this(write, ttl, null);
     }
+
+    @Override
+    public int requiredVersion() {
+      return Binding.requiredVersion(binding);
+    }
   }
 
   /// Replaces the checks of a key without changing its entry.
-  record Bind(Key key, Binding binding) implements ExtendedKvCommand {}
+  record Bind(Key key, Binding binding) implements ExtendedKvCommand {
+    @Override
+    public int requiredVersion() {
+      return Binding.requiredVersion(binding);
+    }
+  }
 
   /// Stores results of the own checks of keys that belong to one node.
   record Report(String node, List<CheckResult> results) implements ExtendedKvCommand {

@@ -148,6 +148,9 @@ public final class KvApply {
       txn.put(
           KvTable.TABLE,
           new KvEntry(old.key(), value, flags, lockIndex, holder, old.createIndex(), index));
+      if (!old.value().equals(value)) {
+        BindingApply.valueChanged(txn, key);
+      }
     }
     return KvOutcome.DONE;
   }

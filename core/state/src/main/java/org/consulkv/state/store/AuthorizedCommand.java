@@ -11,4 +11,9 @@ public record AuthorizedCommand(Command command, List<Ownership> owners) impleme
   public AuthorizedCommand {
     owners = List.copyOf(owners);
   }
+
+  @Override
+  public int requiredVersion() {
+    return command.requiredVersion();
+  }
 }

@@ -181,11 +181,12 @@ public final class Store implements StateMachine<Outcome> {
     if (clock != null) {
       ExpiryApply.advanceClock(txn, clock);
     }
-    Outcome outcome = CommandDispatcher.apply(txn, historyUsage, command);
+    Outcome outcome = ProbeGuard.apply(txn, historyUsage, command);
     if (outcome instanceof RestoreOutcome.Restored) {
       historyUsage.clear();
     }
-    String message = command instanceof SyncCommand.Commit commit ? commit.message() : "";
+    Command content = command instanceof AuthorizedCommand it ? it.command() : command;
+    String message = content instanceof SyncCommand.Commit commit ? commit.message() : "";
     HistoryApply.record(txn, historyUsage, stamp, message);
     return outcome;
   }

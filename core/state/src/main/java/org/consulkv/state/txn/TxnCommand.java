@@ -2,6 +2,8 @@ package org.consulkv.state.txn;
 
 import java.util.List;
 import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.kv.Binding;
 import org.jspecify.annotations.Nullable;
 
 /// Several operations that are applied together or not at all (`PUT /v1/txn`).
@@ -41,5 +43,16 @@ public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, bo
   /// Whether an operation starts a TTL, so that the command needs a clock reading.
   public boolean startsTtl() {
     return operations.stream().anyMatch(op -> op instanceof TxnOp.KvOp kv && kv.startsTtl());
+  }
+
+  @Override
+  public int requiredVersion() {
+    int version = StateVersion.FIRST;
+    for (TxnOp operation : operations) {
+      if (operation instanceof TxnOp.KvOp kv) {
+        version = Math.max(version, Binding.requiredVersion(kv.binding()));
+      }
+    }
+    return version;
   }
 }

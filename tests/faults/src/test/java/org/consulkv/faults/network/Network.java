@@ -80,6 +80,11 @@ public final class Network implements AutoCloseable {
     return List.copyOf(machines);
   }
 
+  /// The address at which all hosts reach this process.
+  public String testHostAddress() {
+    return subnet + TEST_HOST;
+  }
+
   /// Sets the quality of the link in one direction.
   public void link(Machine from, Machine to, Link link) {
     links.put(new Pair(from, to), link);

@@ -1,16 +1,10 @@
 package org.consulkv.faults.node;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.jar.JarFile;
-import java.util.stream.Stream;
 import org.consulkv.testkit.machine.RealConsul;
-import org.consulkv.testkit.release.NextRelease;
 
 /// An unpacked distribution.
 ///
@@ -51,48 +45,11 @@ public record Distribution(Path executable, Map<String, String> environment, boo
     return in(Path.of(folder));
   }
 
-  /// This distribution, changed so that configuration entries need version 2 of the state.
-  ///
-  /// @param latest the latest version that it supports: 1 refuses them, 2 is the [NextRelease]
-  /// @param scratch an existing directory for the changed class
-  public Distribution supporting(int latest, Path scratch) {
-    Path classes = scratch.resolve("release-" + latest);
-    Path lib = executable.resolveSibling("../lib").normalize();
-    try {
-      Path changed = classes.resolve(NextRelease.CHANGED_FILE);
-      Files.createDirectories(changed.getParent());
-      Files.write(changed, NextRelease.change(read(lib, NextRelease.CHANGED_FILE), latest));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    String classpath = classes + ":" + lib.resolve("consul.jar");
-    return new Distribution(
-        executable,
-        // The start-up cache contains the unchanged class.
-        Map.of("CONSUL_LIB", classpath, "CONSUL_AOT", "-XX:AOTMode=off"),
-        isConsul);
-  }
-
   /// The program `consul`.
   Path program() {
     if (!Files.isExecutable(executable)) {
       throw new AssertionError("there is no " + executable + ": run `mvn package` first");
     }
     return executable;
-  }
-
-  private static byte[] read(Path lib, String name) throws IOException {
-    Path jar;
-    try (Stream<Path> files = Files.list(lib)) {
-      jar =
-          files
-              .filter(file -> file.getFileName().toString().startsWith("consul-kv-state-"))
-              .findFirst()
-              .orElseThrow();
-    }
-    try (JarFile open = new JarFile(jar.toFile());
-        InputStream in = open.getInputStream(open.getEntry(name))) {
-      return in.readAllBytes();
-    }
   }
 }

@@ -13,6 +13,7 @@ import { agent } from "../core/state.js";
  * @property {string} Status
  * @property {string} Output
  * @property {string} [Target]
+ * @property {string} [ProbeFrom]
  * @property {string} [Since]
  * @property {number} ChangeCount
  * @property {boolean} Flapping
@@ -24,7 +25,7 @@ import { agent } from "../core/state.js";
 /** @typedef {{ Node: string, CheckID: string }} CheckName */
 /**
  * As in `consul kv export`: the API's binding, and the node of the own check.
- * @typedef {{ Checks?: CheckName[], Check?: object, CheckNode?: string, DeleteAfter?: string }} Binding
+ * @typedef {{ Checks?: CheckName[], Check?: object, CheckNode?: string, ProbeFrom?: string, DeleteAfter?: string }} Binding
  */
 
 /** @param {string} key */
@@ -44,7 +45,8 @@ export function bindingOf({ Key, Health }) {
   const named = Health.Checks.filter(({ Role }) => Role === "named").map(({ Node, CheckID }) => ({ Node, CheckID }));
   const own = Health.Checks.find(({ Role }) => Role === "own");
   const Checks = named.length > 0 ? named : undefined;
-  return { Checks, Check: own?.Definition, CheckNode: own?.Node, DeleteAfter: Health.DeleteAfter };
+  const prober = own?.ProbeFrom ? { ProbeFrom: own.ProbeFrom } : { CheckNode: own?.Node };
+  return { Checks, Check: own?.Definition, ...prober, DeleteAfter: Health.DeleteAfter };
 }
 
 /**
@@ -73,7 +75,7 @@ export class CheckAdoption {
    * @returns {Promise<Binding>}
    */
   async writable(key, { CheckNode, ...binding }) {
-    if (binding.Check && route.datacenter !== agent.datacenter)
+    if (binding.Check && !binding.ProbeFrom && route.datacenter !== agent.datacenter)
       throw new Error(`The key ${key} has its own check, which only an agent in ${route.datacenter} can write.`);
     if (!binding.Check || !CheckNode || this.#isAgreed) return binding;
     const node = await (this.#agentNode ??= agentNode());

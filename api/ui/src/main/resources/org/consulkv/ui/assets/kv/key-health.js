@@ -20,9 +20,9 @@ const SUGGESTIONS = 100;
 
 /** The kinds of own checks, by their field in a definition. @type {Record<string, string[]>} */
 const OWN_KINDS = {
-  HTTP: ["HTTP request", "URL", "http://10.0.0.7:8080/health"],
-  TCP: ["TCP connection", "Host and port", "10.0.0.7:5432"],
-  GRPC: ["gRPC health check", "Host and port", "10.0.0.7:9090"],
+  HTTP: ["HTTP request", "URL", "http://{value}/health"],
+  TCP: ["TCP connection", "Host and port", "{value}"],
+  GRPC: ["gRPC health check", "Host and port", "{value}"],
   TTL: ["Heartbeats"],
 };
 
@@ -94,11 +94,10 @@ function card(check, remove) {
   });
   if (Role === "inherited" && check.Status === "passing") return checkCard(detailed, `inherited from ${Node}`);
   const origin = { own: "Own check on", named: "Check on", inherited: "Inherited from" }[Role];
+  const place = check.ProbeFrom ? "the servers" : html`<a href="${link("nodes", Node)}?tab=checks">${Node}</a>`;
   const footer = html`<div class="row">
     <p class="grow muted">
-      ${origin}
-      <a href="${link("nodes", Node)}?tab=checks">${Node}</a
-      >${Definition?.TTL ? `. It needs a heartbeat every ${shortDuration(Definition.TTL)}.` : nothing}
+      ${origin} ${place}${Definition?.TTL ? `. It needs a heartbeat every ${shortDuration(Definition.TTL)}.` : nothing}
     </p>
     ${remove && Role !== "inherited" ? html`<button class="small" aria-label="Remove ${Name}" @click=${remove}>Remove</button>` : nothing}
   </div>`;
@@ -114,9 +113,10 @@ function card(check, remove) {
 async function rebind(Key, adoption, change) {
   const [Health] = await fetchJson(healthRequest(Key));
   const binding = await adoption.writable(Key, change(bindingOf({ Key, Health }) ?? {}));
+  const prober = binding.ProbeFrom ? "each server" : "this agent";
   const needs = [
     rule("key", Key, "write"),
-    ...(binding.Check ? [`${rule("node", "NODE", "write")} # of this agent`] : []),
+    ...(binding.Check ? [`${rule("node", "NODE", "write")} # of ${prober}`] : []),
     ...(binding.Checks ?? []).flatMap(({ Node, CheckID }) => [
       rule("node", Node, "read"),
       `${rule("service", "SERVICE", "read")} # of ${JSON.stringify(CheckID)}`,
@@ -164,10 +164,11 @@ function openAttach(key, health) {
       const { kind } = choice;
       const text = (/** @type {string} */ name) => String(form.get(name) ?? "").trim() || undefined;
       const Check = kind === "TTL" ? { TTL: text("ttl") } : { [kind]: text("target"), Interval: text("interval") };
+      const ProbeFrom = text("probeFrom");
       const named = { Node: text("node") ?? "", CheckID: text("check") ?? "" };
       await rebind(key, adoption, (binding) => ({
         ...binding,
-        ...(kind ? { Check, CheckNode: undefined } : { Checks: [...(binding.Checks ?? []), named] }),
+        ...(kind ? { Check, ProbeFrom, CheckNode: undefined } : { Checks: [...(binding.Checks ?? []), named] }),
         DeleteAfter: text("deleteAfter"),
       }));
       return "Attached the check";
@@ -184,7 +185,9 @@ function ownFields(kind) {
   return html`
     <label>${label} <input name="target" placeholder=${example} autocomplete="off" required /></label>
     ${durationField("Interval", "interval", { value: "10s" })}
-    <p class="muted">The agent that serves this page runs the check. The key is critical until its first result.</p>
+    <label class="check"><input type="checkbox" name="probeFrom" value="servers" />Probe from the servers</label>
+    <p class="muted">Otherwise the agent that serves this page probes. The key is critical until its first result.</p>
+    <p class="muted"><code>{value}</code> stands for the address that the key holds.</p>
   `;
 }
 
@@ -231,7 +234,7 @@ function openRemove(key, check) {
     async submit() {
       await rebind(key, adoption, (binding) =>
         check.Role === "own"
-          ? { ...binding, Check: undefined }
+          ? { ...binding, Check: undefined, ProbeFrom: undefined }
           : {
               ...binding,
               Checks: binding.Checks?.filter(({ Node, CheckID }) => Node !== check.Node || CheckID !== check.CheckID),
