@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The checks that decide the health of a key: existing checks that it names, and at most one of
-/// its own, which the agent at the client's first address runs. It is immutable.
+/// its own. By default, the agent at the client's first address probes. It is immutable.
 public final class KvBinding {
   /// No checks. Such a key counts as passing.
   public static final KvBinding NONE = new KvBinding(List.of(), Map.of(), "", false);
