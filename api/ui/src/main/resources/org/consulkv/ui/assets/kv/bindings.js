@@ -25,7 +25,12 @@ import { agent } from "../core/state.js";
 /** @typedef {{ Node: string, CheckID: string }} CheckName */
 /**
  * As in `consul kv export`: the API's binding, and the node of the own check.
- * @typedef {{ Checks?: CheckName[], Check?: object, CheckNode?: string, ProbeFrom?: string, DeleteAfter?: string }} Binding
+ * @typedef {object} Binding
+ * @property {CheckName[]} [Checks]
+ * @property {object} [Check]
+ * @property {string} [CheckNode]
+ * @property {string} [ProbeFrom]
+ * @property {string} [DeleteAfter]
  */
 
 /** @param {string} key */
