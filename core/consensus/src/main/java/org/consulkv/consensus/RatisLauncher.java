@@ -18,13 +18,22 @@ final class RatisLauncher<R> {
   /// How long to wait until a sole voter has elected itself, before continuing without a leader.
   static final long READY_SECONDS = 10;
 
+  private static final long REPLAY_SECONDS = 60;
+
   private final RatisLogConfig config;
+  private final LogLoader loader;
   private final Replica<R> replica;
 
   private final LogDirectory directory;
   private final RaftRpc rpc;
 
-  RatisLauncher(RatisLogConfig config, Replica<R> replica, LogDirectory directory, RaftRpc rpc) {
+  RatisLauncher(
+      RatisLogConfig config,
+      Replica<R> replica,
+      LogDirectory directory,
+      LogLoader loader,
+      RaftRpc rpc) {
+    this.loader = loader;
 
     this.config = config;
     this.replica = replica;
@@ -33,7 +42,9 @@ final class RatisLauncher<R> {
     this.rpc = rpc;
   }
 
-  /// Starts a server. If it is the only voter, it leads when this returns.
+  /// Starts a server. If it is the only voter, it leads when this returns. Otherwise it has applied
+  /// what it knows to be committed, so that stale reads and snapshots do not go back to its last
+  /// snapshot.
   ///
   /// @param ready completed by `events` when the server leads, or failed when it cannot
   RatisNode<R> start(RatisStateMachine.Events events, CompletableFuture<Boolean> ready)
@@ -56,6 +67,13 @@ final class RatisLauncher<R> {
             String.format(Locale.ROOT, "the log in %s cannot be written", config.directory()),
             failed.getCause());
       }
+    } else {
+      long committed = started.restoreCommitIndex(loader.progress(-1).committed());
+      // `events` report a failure.
+      var _ =
+          CompletableFuture.anyOf(replica.reached(committed), ready.exceptionally(_ -> false))
+              .completeOnTimeout(false, REPLAY_SECONDS, TimeUnit.SECONDS)
+              .join();
     }
     return started;
   }

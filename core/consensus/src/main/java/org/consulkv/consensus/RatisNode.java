@@ -289,6 +289,15 @@ final class RatisNode<R> implements RaftState {
     return log.purge(last).thenApply(_ -> log.getStartIndex());
   }
 
+  /// Lets Ratis apply the entries that were committed before its start, without a leader.
+  ///
+  /// @return the last of them that the log has
+  long restoreCommitIndex(long index) {
+    RaftLog log = division.getRaftLog();
+    boolean _ = log.updateCommitIndex(index, term(), false);
+    return Math.min(index, log.getLastCommittedIndex());
+  }
+
   /// The latest configuration, which may not be committed yet.
   LogEntryProto members() {
     RaftConfiguration members = division.getRaftConf();

@@ -90,7 +90,7 @@ final class RatisSupervisor<R> {
     this.rpc = rpc;
     directory = new LogDirectory(config);
     probe = new SyncProbe(config, disk);
-    launcher = new RatisLauncher<>(config, replica, directory, rpc);
+
     snapshots =
         new SnapshotScheduler<>(
             replica,
@@ -100,6 +100,7 @@ final class RatisSupervisor<R> {
             this::purge,
             config.observer());
     loader = new LogLoader(directory, snapshots, replica, rpc.eligibility());
+    launcher = new RatisLauncher<>(config, replica, directory, loader, rpc);
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
   }

@@ -105,6 +105,15 @@ class PeerRepairTest {
   }
 
   @Test
+  void aServerThatRestartsWithoutALeaderHasWhatWasCommitted() throws IOException {
+    Await.until(
+        () -> new LogDirectory(a.config()).progress().committed() == a.log().appliedIndex());
+    servers.all().forEach(servers::stop);
+    servers.restart(a);
+    assertThat(a.stateMachine().commands()).containsExactly("first", "second");
+  }
+
+  @Test
   void returnsWithoutItsVoteAndItsMembers() throws IOException {
     servers.stop(a);
     for (String file : List.of("raft-meta", "raft-meta.conf", "../vote", "../members")) {
