@@ -162,6 +162,39 @@ final class LogDirectory {
     }
   }
 
+  /// Verifies that the snapshots and the log of a group yield a state. The end of the log may be
+  /// damaged. Does not change any file.
+  ///
+  /// @throws DamagedLogException if they do not
+  static void requireState(Path group) throws IOException {
+    if (Files.exists(group.resolve(DIVERGED_FILE))) {
+      throw DamagedLogException.diverged(
+          "The state differs from that of the majority, as recorded in "
+              + group.resolve(DIVERGED_FILE));
+    }
+    List<SnapshotFiles.Snapshot> all =
+        new SnapshotFiles(RatisStateMachine.snapshotDirectory(group)).newestFirst();
+    long committed = LogProgress.read(group).committed();
+    LogFiles.Range log =
+        new LogFiles(group.resolve("current"))
+            .inspect(indexAt(all, 0), committed >= 0 ? committed : Long.MAX_VALUE);
+    for (int i = 0; i < all.size(); i++) {
+      try {
+        all.get(i).verify(Files::newInputStream);
+        return;
+      } catch (IOException damaged) {
+        if (log.first() > indexAt(all, i + 1) + 1) {
+          throw DamagedLogException.snapshot(
+              all.get(i).file(), String.valueOf(damaged.getMessage()));
+        }
+      }
+    }
+  }
+
+  private static long indexAt(List<SnapshotFiles.Snapshot> all, int position) {
+    return (position < all.size() ? all.get(position).at() : NONE).getIndex();
+  }
+
   /// Accepts the loss of the end of the log, because the operator recovers the cluster from it.
   void forgetDoubt() throws IOException {
     DurableFiles.delete(group.resolve(DOUBT_FILE));

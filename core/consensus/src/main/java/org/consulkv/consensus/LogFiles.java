@@ -5,7 +5,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +48,14 @@ final class LogFiles {
   ///   reached the disk in any order
   /// @throws DamagedLogException if entries are damaged or missing before intact ones
   Range check(long snapshotIndex, long synced) throws IOException {
+    Range log = inspect(snapshotIndex, synced);
+    // An interrupted purge left them.
+    deleteStale(segments().stream().filter(segment -> segment.start() < log.first()).toList());
+    return log;
+  }
+
+  /// Like [#check], but does not change any file.
+  Range inspect(long snapshotIndex, long synced) throws IOException {
     List<LogSegment> segments = segments();
     if (segments.isEmpty()) {
       return new Range(snapshotIndex + 1, snapshotIndex, 0, Optional.empty());
@@ -57,16 +64,14 @@ final class LogFiles {
     long last = first - 1;
     long term = 0;
     Optional<TornEnd> torn = Optional.empty();
-    var contiguous = new ArrayList<LogSegment>();
+
     for (LogSegment segment : segments) {
       if (segment.start() != last + 1) {
         if (segment.start() > snapshotIndex + 1 || segment.start() <= last) {
           throw DamagedLogException.missing(segment.file(), last + 1, segment.start() - 1);
         }
-        deleteStale(contiguous); // an interrupted purge left them
         first = segment.start();
       }
-      contiguous.add(segment);
       LogSegment.Scan scan = checkSegment(segment, segment.equals(segments.getLast()), synced);
       torn = scan.damage().map(damage -> new TornEnd(segment.file(), scan.intactBytes(), damage));
       last = scan.last();
@@ -91,7 +96,7 @@ final class LogFiles {
     }
     LogSegment newest = segments.getLast();
     if (newest.scan(snapshotIndex).last() < snapshotIndex) {
-      deleteStale(new ArrayList<>(segments));
+      deleteStale(segments);
     } else {
       DurableFiles.sync(newest.file());
     }
@@ -190,7 +195,6 @@ final class LogFiles {
           .log("deleting an old log file that a snapshot covers");
       Files.delete(segment.file());
     }
-    stale.clear();
   }
 
   private static void truncate(Path file, long bytes) throws IOException {

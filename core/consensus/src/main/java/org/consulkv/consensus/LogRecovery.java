@@ -36,6 +36,7 @@ public final class LogRecovery {
       throw new IOException("there is no log in " + config.directory());
     }
     LogFiles.Range log = directory.check().log();
+    LogDirectory.requireState(RatisNode.groupDirectory(config.directory()));
     directory.forgetDoubt();
     // An index after all entries; the first leader writes the configuration to the log at this
     // index.
@@ -63,8 +64,15 @@ public final class LogRecovery {
   /// not change any file.
   ///
   /// @param directory of the log
+  /// @throws IOException if the files are too damaged to recover a cluster from them
   public static Optional<LastEntry> lastEntry(Path directory) throws IOException {
     Path group = RatisNode.groupDirectory(directory);
+    try {
+      LogDirectory.requireState(group);
+    } catch (DamagedLogException e) {
+      throw new IOException(
+          e.condition().detail() + "; recover from another server or from a backup", e);
+    }
     Stream<TermIndex> snapshots =
         new SnapshotFiles(RatisStateMachine.snapshotDirectory(group))
             .newestFirst().stream().map(SnapshotFiles.Snapshot::at);

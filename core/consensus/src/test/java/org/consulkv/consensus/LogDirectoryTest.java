@@ -62,6 +62,27 @@ class LogDirectoryTest {
   }
 
   @Test
+  void offersALogForRecoveryOnlyIfNoMoreThanItsEndIsDamaged() throws IOException {
+    Path raft = server.config().directory();
+    Damage.flip(server, "last");
+    assertThat(LogRecovery.lastEntry(raft)).contains(new LogRecovery.LastEntry(1, 3));
+
+    Damage.flip(server, "first");
+    assertThatThrownBy(() -> LogRecovery.lastEntry(raft)).hasMessageContaining("is damaged");
+  }
+
+  @Test
+  void aRecoveryKeepsTheMembersIfTheOnlySnapshotIsDamaged() throws IOException {
+    Files.delete(segment);
+    Files.writeString(server.snapshots().resolve("snapshot.1_3"), "damaged");
+
+    assertThatThrownBy(() ->
+            LogRecovery.rewrite(server.config(), List.of(new Peer(server.config().id(), "", true))))
+        .hasMessageContaining("snapshot.1_3 cannot be used");
+    assertThat(files.peers()).containsExactlyInAnyOrderElementsOf(MEMBERS);
+  }
+
+  @Test
   void aBlankHeaderIsNoEmptySegment() throws IOException {
     byte[] bytes = Files.readAllBytes(segment);
     Arrays.fill(bytes, 0, 8, (byte) 0);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -91,7 +92,7 @@ public final class RaftRecover extends Command {
     } catch (RecoveryError problem) {
       return terminal.fail("Error recovering: " + problem.getMessage());
     } catch (IOException e) {
-      return terminal.fail("Error recovering: " + e);
+      return terminal.fail("Error recovering: " + FileErrors.describe(e));
     }
   }
 
