@@ -25,11 +25,11 @@ class DiscoveryTest {
 
   @Test
   void warnsOfUnknownKeysAndShowsNoValue() {
-    LoadedConfig loaded = load("provider=aws tag_key=a tag_valeu=hidden");
+    LoadedConfig loaded = load("provider=aws tag_key=a tag_valeu=s3cret");
     assertThat(loaded.warnings())
         .containsExactly("retry_join: provider=aws ignores the unknown key tag_valeu");
     assertThat(loaded.config().join().lan().discoveries()).hasSize(1);
-    assertThat(loaded.config().toString()).doesNotContain("hidden");
+    assertThat(loaded.config().toString()).doesNotContain("s3cret");
   }
 
   @ParameterizedTest

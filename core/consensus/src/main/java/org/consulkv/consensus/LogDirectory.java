@@ -154,11 +154,17 @@ final class LogDirectory {
     if (detail != null && Files.notExists(file)) {
       DurableFiles.write(file, detail + "\n");
     }
-    if (detail != null || Files.exists(file)) {
+    if (detail != null) {
+      throw DamagedLogException.diverged(detail);
+    }
+    requireNoRecordOfDivergence(group);
+  }
+
+  private static void requireNoRecordOfDivergence(Path group) throws DamagedLogException {
+    Path file = group.resolve(DIVERGED_FILE);
+    if (Files.exists(file)) {
       throw DamagedLogException.diverged(
-          detail == null
-              ? "The state differs from that of the majority, as recorded in " + file
-              : detail);
+          "The state differs from that of the majority, as recorded in " + file);
     }
   }
 
@@ -167,11 +173,7 @@ final class LogDirectory {
   ///
   /// @throws DamagedLogException if they do not
   static void requireState(Path group) throws IOException {
-    if (Files.exists(group.resolve(DIVERGED_FILE))) {
-      throw DamagedLogException.diverged(
-          "The state differs from that of the majority, as recorded in "
-              + group.resolve(DIVERGED_FILE));
-    }
+    requireNoRecordOfDivergence(group);
     List<SnapshotFiles.Snapshot> all =
         new SnapshotFiles(RatisStateMachine.snapshotDirectory(group)).newestFirst();
     long committed = LogProgress.read(group).committed();

@@ -11,8 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.consulkv.base.file.DurableFiles;
 
-/// The file `progress`: how far the log had come a moment ago. It reveals a log that has lost whole
-/// entries. A lost or outdated file costs only that knowledge, so it is overwritten in place.
+/// The file `progress`: how far the log had come a moment ago. It says which entries a restarted
+/// server may apply without a leader, and reveals a log that has lost whole entries. A lost or
+/// outdated file costs only that knowledge, so it is overwritten in place.
 ///
 /// @param committed an entry that was committed and synced here; -1 if none is known
 /// @param ledTerm a term in which this server was the leader; 0 if none is known

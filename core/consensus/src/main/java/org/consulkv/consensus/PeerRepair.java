@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class PeerRepair {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRepair.class);
   private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration FIRST_REPORTS = Duration.ofSeconds(3);
 
   /// The files are checked again, because errors of reads may end or the operator may restore them.
   private static final Duration RECHECK = Duration.ofSeconds(15);
@@ -52,6 +53,7 @@ final class PeerRepair {
   private volatile String ticketHash = "";
   private String ticket = "";
   private OptionalLong ownTerm = OptionalLong.empty();
+  private long startedNanos;
   private long checkedNanos;
   private int fetches;
 
@@ -108,7 +110,8 @@ final class PeerRepair {
     ownTerm = term;
     ticket = new SystemRandomSource().uuid().toString();
     ticketHash = StateTransfer.hash(ticket);
-    checkedNanos = System.nanoTime();
+    startedNanos = System.nanoTime();
+    checkedNanos = startedNanos;
     fetches = 0;
     task.startAfter(POLL);
   }
@@ -145,9 +148,13 @@ final class PeerRepair {
     staleTerm = ownTerm.orElse(0);
     Map.Entry<String, HealthReport> leader = rpc.reports().leader().orElse(null);
     if (leader == null) {
-      return waitBecause(
-          "the repair needs a leader, elected by the other servers, of release 1.1 or later",
-          List.of());
+      // The reports of the others need a moment to arrive.
+      boolean justStarted = System.nanoTime() - startedNanos < FIRST_REPORTS.toNanos();
+      return justStarted
+          ? Optional.empty()
+          : waitBecause(
+              "the repair needs a leader, elected by the other servers, of release 1.1 or later",
+              List.of());
     }
     if (ownTerm.isEmpty()) {
       // Every candidate for which this server voted has stored that term or a later one.
