@@ -154,12 +154,47 @@ final class LogDirectory {
     if (detail != null && Files.notExists(file)) {
       DurableFiles.write(file, detail + "\n");
     }
-    if (detail != null || Files.exists(file)) {
-      throw DamagedLogException.diverged(
-          detail == null
-              ? "The state differs from that of the majority, as recorded in " + file
-              : detail);
+    if (detail != null) {
+      throw DamagedLogException.diverged(detail);
     }
+    requireNoRecordOfDivergence(group);
+  }
+
+  private static void requireNoRecordOfDivergence(Path group) throws DamagedLogException {
+    Path file = group.resolve(DIVERGED_FILE);
+    if (Files.exists(file)) {
+      throw DamagedLogException.diverged(
+          "The state differs from that of the majority, as recorded in " + file);
+    }
+  }
+
+  /// Verifies that the snapshots and the log of a group yield a state. The end of the log may be
+  /// damaged. Does not change any file.
+  ///
+  /// @throws DamagedLogException if they do not
+  static void requireState(Path group) throws IOException {
+    requireNoRecordOfDivergence(group);
+    List<SnapshotFiles.Snapshot> all =
+        new SnapshotFiles(RatisStateMachine.snapshotDirectory(group)).newestFirst();
+    long committed = LogProgress.read(group).committed();
+    LogFiles.Range log =
+        new LogFiles(group.resolve("current"))
+            .inspect(indexAt(all, 0), committed >= 0 ? committed : Long.MAX_VALUE);
+    for (int i = 0; i < all.size(); i++) {
+      try {
+        all.get(i).verify(Files::newInputStream);
+        return;
+      } catch (IOException damaged) {
+        if (log.first() > indexAt(all, i + 1) + 1) {
+          throw DamagedLogException.snapshot(
+              all.get(i).file(), String.valueOf(damaged.getMessage()));
+        }
+      }
+    }
+  }
+
+  private static long indexAt(List<SnapshotFiles.Snapshot> all, int position) {
+    return (position < all.size() ? all.get(position).at() : NONE).getIndex();
   }
 
   /// Accepts the loss of the end of the log, because the operator recovers the cluster from it.
