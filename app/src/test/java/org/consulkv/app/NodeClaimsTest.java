@@ -244,7 +244,7 @@ class NodeClaimsTest {
                   new KeyCheckCalls.AssignmentQuery(node, -1, "", "root"));
           case "key-checks.report" ->
               KeyCheckCalls.REPORT.encodeRequest(
-                  new KeyCheckCalls.ResultBatch(node, List.of(), false, "root", 0, false));
+                  new KeyCheckCalls.ResultBatch(node, List.of(), false, "root", 0, false, ""));
           default ->
               MaintenanceCalls.REDEEM.encodeRequest(
                   new MaintenanceCalls.Redemption(node, "ticket", false, "", false, false, "root"));
