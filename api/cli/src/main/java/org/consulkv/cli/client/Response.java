@@ -261,7 +261,13 @@ public final class Response implements AutoCloseable {
 
   /// Returns the error for an unexpected status, with the body as the reason.
   public ClientError unexpected() {
-    String reason = text();
+    // The API keeps Consul's text for a body that is too large, whose link does not describe this
+    // program.
+    String reason =
+        text()
+            .replaceFirst(
+                "See https://www\\.consul\\.io/\\S*#(\\w+)\\.",
+                "Send less, or raise limits.$1 on the agents.");
     return request.failed(
         status, reason, "Unexpected response code: " + status + " (" + reason + ")");
   }

@@ -127,7 +127,7 @@ public final class RequestBudget {
               + " bytes."
               + (limitName.isEmpty()
                   ? ""
-                  : " Send less, or raise limits." + limitName + " on the agents."));
+                  : " See https://www.consul.io/docs/agent/options.html#" + limitName + "."));
     }
     return body;
   }

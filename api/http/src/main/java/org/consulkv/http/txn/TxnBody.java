@@ -167,7 +167,7 @@ final class TxnBody {
               + value.length()
               + " > "
               + maxValueBytes
-              + " bytes). Send less, or raise limits.kv_max_value_size on the agents.");
+              + " bytes)");
     }
     long flags = fields.unsigned("Flags");
     long index = fields.unsigned("Index");
