@@ -168,6 +168,9 @@ class FailureAdviceTest {
           force-leave n -prune            | force-leave -prune n
           lock a -n=2 ls -verbose         | lock -n=2 a ls -verbose
           acl set-agent-token agent s3cret -token=x | acl set-agent-token [options] TYPE SECRET
+          acl token create a -secret=s3cret | acl token create [options]
+          keyring a -install s3cret       | keyring [options]
+          agent -encrypt=s3cret a -server | agent [options]
           lock a ls -verbose              |
           watch -type=nodes ls -tag       |
           kv put k -recurse               |

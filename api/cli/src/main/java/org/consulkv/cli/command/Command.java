@@ -96,10 +96,10 @@ public abstract class Command {
     return !correctedOrder.isEmpty();
   }
 
-  /// Returns only the usage if an argument is a secret.
+  /// Returns only the usage for the commands whose arguments and settings can hold credentials.
   private String correctedLine() {
     String usage = describe().usage();
-    return usage.contains(" SECRET")
+    return usage.matches("consul (acl|agent|keyring) .*")
         ? usage
         : usage.replaceFirst(" [^a-z].*", "") + " " + ShellWords.join(correctedOrder);
   }
