@@ -3,6 +3,7 @@ package org.consulkv.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -21,6 +22,33 @@ class HostResolverTest {
     try (var resolver = new HostResolver(InetAddress::getAllByName)) {
       String host = HttpTarget.parse("http://[fe80::1%251]:80/").hostPort().host();
       assertThat(resolve(resolver, host).join().getFirst().getHostAddress()).endsWith(":1%1");
+    }
+  }
+
+  @Test
+  void refusesEverySpellingOfALocalAddressForTheServers() {
+    try (var resolver =
+        new HostResolver(host -> new InetAddress[] {InetAddress.ofLiteral(host)}, true)) {
+      for (String host :
+          List.of(
+              "",
+              "0",
+              "127.1",
+              "2130706433",
+              "2852039166",
+              "::",
+              "::0001",
+              "::ffff:7f00:1",
+              "::ffff:0:0",
+              "::ffff:a9fe:a9fe",
+              "fe80::1%1")) {
+        assertThat(resolve(resolver, host))
+            .as(host)
+            .failsWithin(Duration.ofSeconds(30))
+            .withThrowableThat()
+            .withMessageContaining("loopback");
+      }
+      assertThat(resolve(resolver, "10.0.0.1").join()).hasSize(1);
     }
   }
 

@@ -20,6 +20,7 @@ import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.KvApply;
+import org.consulkv.state.kv.ValueTargets;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
@@ -104,7 +105,8 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
         row = rows.next()) {
       Binding old = row.binding();
       OwnCheck own = Objects.requireNonNull(old.own());
-      if (own.dependsOnNode()) {
+      // Binding a literal `{value}` again would start to probe a value that nobody has authorized.
+      if (own.dependsOnNode() && !ValueTargets.isLiteral(row)) {
         long index = KvApply.entry(state, row.key()).orElseThrow().modifyIndex();
         var moved = new Binding(old.checks(), own.withNode(node), old.deleteAfter());
         batch.add(new TxnOp.KvOp(KvVerb.CHECK_INDEX, row.key(), Bytes.EMPTY, 0, index, ""));

@@ -34,10 +34,10 @@ public final class BindingApply {
       remove(txn, key);
       return KvOutcome.DONE;
     }
-    BoundKey old = txn.first(BindingTables.ID, key).orElse(null);
-    if (old == null || old.isSuspended() || !old.binding().equals(binding)) {
+    BoundKey old = txn.first(BindingTables.ID, key).filter(it -> isInEffect(txn, it)).orElse(null);
+    if (old == null || !old.binding().equals(binding)) {
       String ownId =
-          old != null && !old.isSuspended() && Objects.equals(old.binding().own(), binding.own())
+          old != null && Objects.equals(old.binding().own(), binding.own())
               ? old.ownId()
               : replaceOwn(txn, key, binding.own());
       txn.put(
@@ -46,13 +46,20 @@ public final class BindingApply {
     return KvOutcome.DONE;
   }
 
+  private static boolean isInEffect(Transaction txn, BoundKey bound) {
+    return !bound.isSuspended()
+        && ValueTargets.followsValue(bound)
+            == ValueTargets.wouldFollowValue(txn, bound.binding().own());
+  }
+
   /// Returns the id of the new check; empty if there is none.
   private static String replaceOwn(Transaction txn, Key key, @Nullable OwnCheck own) {
     removeResult(txn, key);
     if (own == null) {
       return "";
     }
-    return register(txn, key, own.initialStatus());
+    String id = register(txn, key, own.initialStatus());
+    return ValueTargets.wouldFollowValue(txn, own) ? ValueTargets.ID_MARK + id : id;
   }
 
   /// Restarts a check that probes the value. It gets a new id, so a late result for the old value
@@ -61,7 +68,7 @@ public final class BindingApply {
     BoundKey bound = ValueTargets.binding(txn, key).orElse(null);
     if (bound != null) {
       removeResult(txn, key);
-      String ownId = register(txn, key, Check.CRITICAL);
+      String ownId = ValueTargets.ID_MARK + register(txn, key, Check.CRITICAL);
       txn.put(
           BindingTables.BINDINGS,
           new BoundKey(key, bound.binding(), ownId, txn.timeMillis(), txn.index()));

@@ -3,6 +3,7 @@ package org.consulkv.state.kv;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.state.Command;
+import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 
 /// Commands for expiring keys, fencing numbers and checks of keys. Each needs a
@@ -46,7 +47,11 @@ public sealed interface ExtendedKvCommand extends Command {
     /// before must not stay passing while its probes fail.
     public String statusFor(BindingTables.BoundKey bound) {
       Binding.OwnCheck own = bound.binding().own();
-      return status.isEmpty() && own != null ? own.initialStatus() : status;
+      if (!status.isEmpty() || own == null) {
+        return status;
+      }
+      // The initial status may have been given for another value.
+      return ValueTargets.followsValue(bound) ? Check.CRITICAL : own.initialStatus();
     }
   }
 

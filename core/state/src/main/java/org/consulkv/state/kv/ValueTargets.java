@@ -11,6 +11,7 @@ import org.consulkv.state.StateView;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
 /// The own checks that take their target from the value of their key.
 public final class ValueTargets {
@@ -18,22 +19,35 @@ public final class ValueTargets {
   /// lists.
   private static final Pattern TARGET_FIELD = Pattern.compile("\"(HTTP|TCP|GRPC)\":\"");
 
+  /// Starts the id of such a check; other ids are hexadecimal. The target alone does not tell:
+  /// version 1 stored `{value}` literally, and let anybody with `key:write` choose the value.
+  static final String ID_MARK = "v";
+
   private ValueTargets() {}
 
   /// The binding of a key, if its value directs a probe.
   public static Optional<BoundKey> binding(StateView view, Key key) {
     return view.version() < StateVersion.KEY_PROBES
         ? Optional.empty()
-        : view.first(BindingTables.ID, key, WatchSet.NONE)
-            .filter(bound -> followsValue(view, bound));
+        : view.first(BindingTables.ID, key, WatchSet.NONE).filter(ValueTargets::followsValue);
   }
 
-  private static boolean followsValue(StateView view, BoundKey bound) {
-    OwnCheck own = bound.binding().own();
-    return view.version() >= StateVersion.KEY_PROBES
-        && own != null
-        && !bound.isSuspended()
-        && ProbeTarget.followsValue(own.target());
+  static boolean followsValue(BoundKey bound) {
+    return bound.ownId().startsWith(ID_MARK);
+  }
+
+  /// Whether the check takes its target from the value if it is bound now.
+  static boolean wouldFollowValue(StateView view, @Nullable OwnCheck own) {
+    return view.version() >= StateVersion.KEY_PROBES && hasPlaceholder(own);
+  }
+
+  /// Whether the target has a `{value}` that is not replaced until the key is bound again.
+  public static boolean isLiteral(BoundKey bound) {
+    return !followsValue(bound) && hasPlaceholder(bound.binding().own());
+  }
+
+  private static boolean hasPlaceholder(@Nullable OwnCheck own) {
+    return own != null && ProbeTarget.followsValue(own.target());
   }
 
   /// The value of a key, if it is exactly `HOST:PORT`.
@@ -48,7 +62,7 @@ public final class ValueTargets {
   /// The definition of the key's own check with the address that is to be probed.
   public static Bytes definition(StateView view, BoundKey bound) {
     Bytes stored = Objects.requireNonNull(bound.binding().own()).definition();
-    if (!followsValue(view, bound)) {
+    if (!followsValue(bound)) {
       return stored;
     }
     String json = stored.toUtf8();
