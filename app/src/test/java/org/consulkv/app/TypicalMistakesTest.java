@@ -52,6 +52,7 @@ class TypicalMistakesTest {
           kv put k v -ttl=30s | consul kv put -ttl=30s k v | kv put -ttl=30s k v
           kv get app/ -recurse | consul kv get -recurse app/ | kv get -recurse app/
           kv get -recursive app/ | Did you mean -recurse? | kv get -recurse app/
+          kv get app/* | no wildcard | kv get -recurse app/
           kv get app/ | add -recurse | kv get -recurse app/
           kv get -datacenter=x app/color | datacenters: dc1. | kv get -datacenter=dc1 app/color
           kv put -http=localhost:8080 h | http://localhost:8080 | kv put -http=http://localhost:8080 h
@@ -61,6 +62,25 @@ class TypicalMistakesTest {
   void refusesWithTheCorrection(String mistake, String message, String corrected) {
     assertThat(run(open, mistake)).startsWith("1 ").contains(message);
     assertThat(run(open, corrected)).matches("(?s)(Success!|.*blue).*");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          kv put size=3 | KEY VALUE with a space
+          kv put motd hello world | quotes
+          kv delete app/* | no wildcard
+          kv get -passing absent | consul kv health
+          kv watch app/ echo hi | consul watch -type=keyprefix
+          kv diff a b | -from and -to
+          kv sync absent/ config | DIRECTORY PREFIX
+          health backends/ | consul kv health
+          members -status=up | alive
+          """)
+  void hintsAtTheNextStep(String mistake, String hint) {
+    assertThat(run(open, mistake)).containsSubsequence("Hint: ", hint);
   }
 
   @Test

@@ -16,8 +16,7 @@ record Member(String name, String address, String status, JsonObject tags) {
           .thenComparing(Member::segment)
           .thenComparing(Member::name);
 
-  private static final List<String> STATUSES =
-      List.of("none", "alive", "leaving", "left", "failed");
+  static final List<String> STATUSES = List.of("none", "alive", "leaving", "left", "failed");
 
   static Member of(JsonObject json) {
     String host = json.text("Addr");

@@ -88,6 +88,9 @@ public final class Members extends ClientCommand {
       terminal.print(Color.statusColumn(table, "Status", terminal));
     }
     if (members.isEmpty()) {
+      if (Member.STATUSES.stream().noneMatch(wanted.asPredicate())) {
+        terminal.hint("-status matches no status. Use alive, leaving, left or failed.");
+      }
       return ExitCode.NO_MATCH;
     }
 

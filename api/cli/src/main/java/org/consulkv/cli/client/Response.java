@@ -284,4 +284,9 @@ public final class Response implements AutoCloseable {
       }
     }
   }
+
+  /// Records that the body has no results, for a caller that reads it as a stream.
+  public void recordEmpty() {
+    request.recordEmpty(this);
+  }
 }

@@ -53,12 +53,17 @@ public final class Advice {
                 + options.tokenSource()
                 + " may not read."
             : "Access control (ACLs) is on and hides results that need a token. No token was"
-                  + " given.",
+                + " given.",
         new Advice(client, options).passToken());
   }
 
   private List<String> on(RequestFailure failure) {
-    if (failure.status() == RequestFailure.NO_RESPONSE) {
+    if (failure.address().matches("[1-9][0-9]{1,4}:(80|443)")) {
+      return List.of(
+          "A number alone is read as a host. Use HOST:PORT, such as 127.0.0.1:8500, in "
+              + options.address()
+              + ".");
+    } else if (failure.status() == RequestFailure.NO_RESPONSE) {
       return onNoResponse(failure);
     } else if (failure.status() == 403) {
       return onDenial(failure);

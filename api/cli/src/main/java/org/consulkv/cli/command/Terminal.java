@@ -152,7 +152,7 @@ public final class Terminal {
   }
 
   /// Prints hints after the next line on standard error that contains this error.
-  void hintAfter(String error, Supplier<List<String>> texts) {
+  public void hintAfter(String error, Supplier<List<String>> texts) {
     hints.attach(error, texts);
   }
 

@@ -90,7 +90,12 @@ public final class Health extends ClientCommand {
       return follow(result, client, service, terminal);
     }
     if (result.isEmpty()) {
-      return terminal.fail(notFound(service));
+      terminal.error(notFound(service));
+      if (!service.isEmpty()) {
+        terminal.hint(
+            "\"consul catalog services\" lists the services. For keys, use \"consul kv health\".");
+      }
+      return ExitCode.FAILED;
     }
     HealthReport report = report(result, service);
     terminal.print(

@@ -2,19 +2,34 @@ package org.consulkv.cli.kv;
 
 import java.util.List;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Terminal;
 
 /// Reads the argument with a key or prefix.
 final class KeyArgument {
+  private static final String TOO_MANY = "Too many arguments";
+
   private KeyArgument() {}
 
   /// @return empty if it is missing; without a leading slash, because no key starts with one
   /// @throws CommandError if there are too many arguments
   static String of(List<String> arguments) {
     if (arguments.size() > 1) {
-      throw new CommandError("Too many arguments (expected 1, got " + arguments.size() + ")");
+      throw new CommandError(TOO_MANY + " (expected 1, got " + arguments.size() + ")");
     }
     String key = arguments.isEmpty() ? "" : arguments.getFirst();
     return key.startsWith("/") ? key.substring(1) : key;
+  }
+
+  /// Adds a hint to the error of [#of], should that be printed.
+  static void explainSurplus(String hint, Terminal terminal) {
+    terminal.hintAfter(TOO_MANY, () -> List.of(hint));
+  }
+
+  /// Explains a final `*`, which is only a character of the name.
+  static void noteWildcard(String key, Terminal terminal) {
+    if (key.endsWith("*")) {
+      terminal.hint("A * is no wildcard. For all keys with a prefix, use -recurse without the *.");
+    }
   }
 
   /// Like [#of], but a missing argument is an error unless it is optional.

@@ -58,6 +58,7 @@ public final class KvDelete extends ClientCommand {
       if (status == ExitCode.OK && key.endsWith("/") && !recurse.isOn()) {
         noteRemainingKeys(client, key, terminal);
       }
+      KeyArgument.noteWildcard(key, terminal);
       return status;
     } catch (ClientError e) {
       String what = recurse.isOn() ? "prefix " : "key ";

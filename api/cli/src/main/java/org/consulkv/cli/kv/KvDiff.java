@@ -60,6 +60,11 @@ public final class KvDiff extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (!hasMisplacedOptions()) {
+      KeyArgument.explainSurplus(
+          "The command compares versions of one key or prefix. Choose them with -from and -to.",
+          terminal);
+    }
     String key = KeyArgument.required(arguments, recurse.isOn());
     if (!from.isSet() && to.isSet()) {
       return terminal.fail("Error! Missing -from: add it, or remove -to to see the last change");

@@ -180,7 +180,10 @@ public final class KvGet extends ClientCommand {
         (passing.isOn() ? "Error! No passing key exists at: " : "Error! No key exists at: ") + key);
     if (key.endsWith("/")) {
       terminal.hint("To read the keys of a folder, add -recurse before its name.");
+    } else if (passing.isOn()) {
+      terminal.hint("If the key exists, \"consul kv health KEY\" shows why it does not pass.");
     }
+    KeyArgument.noteWildcard(key, terminal);
     return ExitCode.FAILED;
   }
 

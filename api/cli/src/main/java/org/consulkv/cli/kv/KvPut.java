@@ -70,8 +70,11 @@ public final class KvPut extends ClientCommand {
       return terminal.fail("Error! Missing KEY argument");
     }
     if (arguments.size() > 2) {
-      return terminal.fail(
-          "Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
+      terminal.error("Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
+      if (!hasMisplacedOptions()) {
+        terminal.hint("The arguments are KEY and VALUE. Put quotes around a value with spaces.");
+      }
+      return ExitCode.FAILED;
     }
     if (hasMisplacedOptions()) {
       return refuseOptionAsValue(arguments, terminal);
@@ -92,6 +95,10 @@ public final class KvPut extends ClientCommand {
     int status = send(request, key, terminal);
     if (status == ExitCode.OK) {
       binding.advise(value, terminal);
+      if (arguments.size() == 1 && key.matches("[^=]+=[^=].*")) {
+        terminal.hint(
+            "The key's name includes the =, and its value is empty. Write KEY VALUE with a space.");
+      }
     }
     return status;
   }

@@ -99,7 +99,12 @@ public final class KvSync extends ClientCommand {
           ? copyToFiles(read(client, prefix, terminal), directory, exclusions, terminal)
           : copyToKeys(directory, exclusions, client, prefix, terminal);
     } catch (IOException | UncheckedIOException | InvalidPathException e) {
-      return terminal.fail(failure() + ": " + e.getMessage() + reason(e));
+      terminal.error(failure() + ": " + e.getMessage() + reason(e));
+      if (e instanceof NoSuchFileException && !toFiles.isOn()) {
+        terminal.hint(
+            "The order is DIRECTORY PREFIX. To copy keys to the directory, add -to-files.");
+      }
+      return ExitCode.FAILED;
     }
   }
 

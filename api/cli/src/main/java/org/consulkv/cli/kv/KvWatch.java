@@ -79,6 +79,12 @@ public final class KvWatch extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (!hasMisplacedOptions()) {
+      KeyArgument.explainSurplus(
+          "To run a program for each change, use: consul watch -type=keyprefix -prefix=PREFIX"
+              + " PROGRAM",
+          terminal);
+    }
     String prefix = KeyArgument.of(arguments);
     var spec =
         new WatchSpec("keyprefix", "", "/" + prefix, "", "", List.of(), passing.isOn(), "", "", "");

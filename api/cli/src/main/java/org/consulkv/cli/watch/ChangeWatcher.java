@@ -84,7 +84,7 @@ public final class ChangeWatcher {
               .send()) {
         requireStream(response);
         response.setReadTimeout(SILENCE_TIMEOUT);
-        follow(new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8)));
+        follow(response);
         return;
       } catch (IOException | JsonError e) {
         retryLater(
@@ -106,7 +106,8 @@ public final class ChangeWatcher {
     }
   }
 
-  private void follow(BufferedReader lines) throws IOException {
+  private void follow(Response response) throws IOException {
+    var lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
     List<JsonObject> events = new ArrayList<>();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (!(JsonReader.read(line.getBytes(StandardCharsets.UTF_8)) instanceof JsonObject event)) {
@@ -118,6 +119,9 @@ public final class ChangeWatcher {
         default -> {} // heartbeats, and events of later releases
       }
       if (event.isTrue("Last") || event.text("Type").equals("sync")) {
+        if (lastId.equals("0") && events.stream().noneMatch(e -> e.text("Type").equals("put"))) {
+          response.recordEmpty();
+        }
         if (!handler.handle(Long.toString(event.number("Index")), List.copyOf(events))) {
           return;
         }

@@ -69,7 +69,7 @@ class KvHealthCommandsTest {
   void saysThatAKeyMayOnlyBeUnhealthy() {
     assertThat(run("get -passing k")).isEqualTo(1);
     assertThat(agent.requests()).containsExactly("GET /v1/kv/k?passing=");
-    assertThat(shell.err()).isEqualTo("Error! No passing key exists at: k\n");
+    assertThat(shell.err()).startsWith("Error! No passing key exists at: k\n");
   }
 
   @Test

@@ -62,6 +62,26 @@ class KvWatchTest {
   }
 
   @Test
+  void saysThatAnEmptyStartMayBeDueToAMissingToken() {
+    agent.on(
+        REQUEST,
+        200,
+        "{\"Type\":\"sync\",\"ID\":\"2\"}\n",
+        STREAM,
+        "X-Consul-Default-Acl-Policy: deny");
+    var err = new ByteArrayOutputStream();
+    var watch =
+        new KvWatch(_ -> {
+          throw new CommandError("end of the test");
+        });
+    watch.execute(
+        List.of("-http-addr=" + agent.address(), "a"),
+        new Terminal(
+            Map.of(), InputStream.nullInputStream(), OutputStream.nullOutputStream(), err));
+    assertThat(err.toString(UTF_8)).contains("No token was given");
+  }
+
+  @Test
   void doesNotRetryAFailureAtTheStart() {
     agent.on(REQUEST, 403, "ACL not found");
     assertThat(shell.run("kv", "watch", "a")).isOne();
