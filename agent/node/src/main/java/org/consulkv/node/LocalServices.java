@@ -174,6 +174,10 @@ final class LocalServices implements AutoCloseable {
         new FormerNames(
             config.node().name(),
             dependencies.identity().nodeId(),
+            () ->
+                node.catalog()
+                    .view(config.node().name())
+                    .thenApply(view -> view.node().map(row -> row.id()).orElse("")),
             node.keyChecks()::moveFrom,
             dependencies.timers());
     rollback.add(formerNames::close);

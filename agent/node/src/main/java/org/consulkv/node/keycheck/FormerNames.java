@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.text.FoldedName;
@@ -33,6 +34,7 @@ public final class FormerNames implements AutoCloseable {
   private final String node;
   private final String id;
   private final Function<String, CompletableFuture<Void>> moveFrom;
+  private final Supplier<CompletableFuture<String>> registeredId;
   private final PeriodicTask task;
   private final List<String> pending = new ArrayList<>();
 
@@ -41,11 +43,17 @@ public final class FormerNames implements AutoCloseable {
   /// Has the node's id, and then a name in each line.
   private @Nullable Path file;
 
+  /// @param registeredId returns the id that the catalog has for the current name; empty for none
   /// @param moveFrom see [KeyCheckClient.OfNode#moveFrom]
   public FormerNames(
-      String node, String id, Function<String, CompletableFuture<Void>> moveFrom, Timers timers) {
+      String node,
+      String id,
+      Supplier<CompletableFuture<String>> registeredId,
+      Function<String, CompletableFuture<Void>> moveFrom,
+      Timers timers) {
     this.node = node;
     this.id = id;
+    this.registeredId = registeredId;
     this.moveFrom = moveFrom;
     task = new PeriodicTask("key_check_rename", timers, Backoff.EVERY_SECOND, _ -> moveNext());
   }
@@ -71,8 +79,15 @@ public final class FormerNames implements AutoCloseable {
 
   private CompletableFuture<Duration> moveNext() {
     String former = pending.getFirst();
-    return moveFrom
-        .apply(former)
+    return registeredId
+        .get()
+        .thenCompose(registered ->
+            // Until then, the servers would take the old entry for that of another machine.
+            registered.equals(id)
+                ? moveFrom.apply(former)
+                : CompletableFuture.<Void>failedFuture(
+                    new IllegalStateException(
+                        "this agent is not registered under its new name yet")))
         .handleAsync(
             (_, failure) -> {
               if (failure != null) {
