@@ -69,6 +69,7 @@ class IgnoredInputTest {
           "writeKey?http",
           "writeKey?tcp",
           "uiReadFolder?values",
+          "uiReadKeyHealth?all",
           "listKeyVersions?recurse",
           "uiReadTokenRules?name");
 

@@ -174,12 +174,14 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  /// Private members of a library can change in any release. The exceptions access our own classes.
+  /// Private members of a library can change in any release. The exceptions access our own classes,
+  /// or a record that the caller passes for that purpose.
   @Test
   void nothingOpensPrivateMembersByReflection() {
     onlyUsedBy(
         "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
-        "state\\.HeapSize|server\\.json\\.RecordAccess|testkit\\..*|.*\\.jmh_generated\\..*");
+        "state\\.HeapSize|server\\.json\\.RecordAccess|client\\.RecordBinder"
+            + "|testkit\\..*|.*\\.jmh_generated\\..*");
   }
 
   /// A mapping names components by strings, which are checked when its class is initialized.
