@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import org.consulkv.base.file.DurableFiles;
 
@@ -20,35 +21,45 @@ import org.consulkv.base.file.DurableFiles;
 record LogProgress(long committed, long ledTerm) {
   static final LogProgress UNKNOWN = new LogProgress(-1, 0);
 
-  private static final String FILE = "progress";
+  /// They are written in turns, so that a torn write leaves the other one.
+  private static final List<String> FILES = List.of("progress", "progress-2");
+
   private static final String COMMITTED = "committed";
   private static final String LED_TERM = "ledTerm";
 
-  /// Less than a sector, so that a power cut leaves the old or the new content.
   private static final int FILE_BYTES = 256;
 
   static LogProgress read(Path group) {
-    return CheckedProperties.read(group.resolve(FILE))
+    return FILES.stream()
+        .flatMap(name -> CheckedProperties.read(group.resolve(name)).stream())
         .map(values ->
             new LogProgress(
                 Long.parseLong(values.getOrDefault(COMMITTED, "-1")),
                 Long.parseLong(values.getOrDefault(LED_TERM, "0"))))
-        .orElse(UNKNOWN);
+        .reduce(
+            UNKNOWN,
+            (one, other) ->
+                new LogProgress(
+                    Math.max(one.committed, other.committed),
+                    Math.max(one.ledTerm, other.ledTerm)));
   }
 
   static void delete(Path group) throws IOException {
-    DurableFiles.delete(group.resolve(FILE));
+    for (String name : FILES) {
+      DurableFiles.delete(group.resolve(name));
+    }
   }
 
-  /// Writes and syncs the file.
-  void write(Path group) throws IOException {
+  /// Writes and syncs one of the files.
+  ///
+  /// @param turn the number of earlier writes
+  void write(Path group, long turn) throws IOException {
+    Path path = group.resolve(FILES.get(Math.floorMod(turn, FILES.size())));
     String text =
         CheckedProperties.encode(
             Map.of(COMMITTED, Long.toString(committed), LED_TERM, Long.toString(ledTerm)));
     ByteBuffer bytes = ISO_8859_1.encode(text + "\n".repeat(FILE_BYTES - text.length()));
-    try (var file =
-        FileChannel.open(
-            group.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+    try (var file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (bytes.hasRemaining()) {
         file.write(bytes);
       }
@@ -57,7 +68,7 @@ record LogProgress(long committed, long ledTerm) {
       throw noDirectory;
     } catch (IOException e) {
       // Only this file may be bad. Otherwise a new one fails in the same way.
-      DurableFiles.write(group.resolve(FILE), text);
+      DurableFiles.write(path, text);
     }
   }
 }

@@ -95,7 +95,7 @@ final class SyncProbe implements AutoCloseable {
     try {
       disk.require(commandBytes);
       if (progress != null) {
-        progress.write(group);
+        progress.write(group, last.count());
       }
       return ServerCondition.HEALTHY;
     } catch (LogException e) {

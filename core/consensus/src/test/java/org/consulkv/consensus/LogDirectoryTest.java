@@ -40,7 +40,7 @@ class LogDirectoryTest {
 
   @Test
   void doubtsALogThatLostWholeEntriesEvenIfTheRecordOfThatIsDamaged() throws IOException {
-    new LogProgress(3, 0).write(group);
+    new LogProgress(3, 0).write(group, 0);
     files.segments().truncateAfter(2);
     assertThat(files.check().doubtTerm()).isEqualTo(1);
     LogProgress.delete(group);
@@ -53,9 +53,9 @@ class LogDirectoryTest {
     byte[] bytes = Files.readAllBytes(segment);
     Arrays.fill(bytes, 512, 1024, (byte) 0);
     Files.write(segment, bytes);
-    new LogProgress(2, 0).write(group);
+    new LogProgress(2, 0).write(group, 0);
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
-    new LogProgress(1, 0).write(group);
+    new LogProgress(1, 0).write(group, 0);
     LogDirectory.Checked checked = files.check();
     assertThat(checked.log().last()).isEqualTo(1);
     assertThat(checked.doubtTerm()).isEqualTo(1);
@@ -80,6 +80,15 @@ class LogDirectoryTest {
             LogRecovery.rewrite(server.config(), List.of(new Peer(server.config().id(), "", true))))
         .hasMessageContaining("snapshot.1_3 cannot be used");
     assertThat(files.peers()).containsExactlyInAnyOrderElementsOf(MEMBERS);
+  }
+
+  @Test
+  void aTornRecordOfProgressLeavesThePreviousOne() throws IOException {
+    new LogProgress(2, 0).write(group, 1);
+    new LogProgress(3, 0).write(group, 2);
+    assertThat(files.progress().committed()).isEqualTo(3);
+    Files.writeString(group.resolve("progress"), "comm");
+    assertThat(files.progress().committed()).isEqualTo(2);
   }
 
   @Test
