@@ -56,25 +56,27 @@ final class PeerReports {
     rpc.methods()
         .on(
             METHOD,
-            request -> {
-              String caller =
-                  decode(
-                      request,
-                      in -> {
-                        boolean meant = in.readUTF().equals(id);
-                        Bytes cluster = Bytes.utf8(in.readUTF());
-                        RaftPeerFilter filter = rpc.peerFilter();
-                        if (!meant
-                            || !(cluster.equals(filter.identity()) || filter.accepts(cluster))) {
-                          throw new RpcException(
-                              RpcException.Reason.REFUSED,
-                              "this server has another id or belongs to another cluster");
-                        }
-                        return in.readUTF();
-                      });
-              watch(caller); // a damaged server may not know the members, or be none any more
-              return CompletableFuture.completedFuture(encode(own.get()::writeTo));
+            request ->
+                AsyncErrors.attempt(() -> CompletableFuture.completedFuture(answer(request, own))));
+  }
+
+  private Bytes answer(Bytes request, Supplier<HealthReport> own) {
+    String caller =
+        decode(
+            request,
+            in -> {
+              boolean meant = in.readUTF().equals(self);
+              Bytes cluster = Bytes.utf8(in.readUTF());
+              RaftPeerFilter filter = rpc.peerFilter();
+              if (!meant || !(cluster.equals(filter.identity()) || filter.accepts(cluster))) {
+                throw new RpcException(
+                    RpcException.Reason.REFUSED,
+                    "this server has another id or belongs to another cluster");
+              }
+              return in.readUTF();
             });
+    watch(caller); // a damaged server may not know the members, or be none any more
+    return encode(own.get()::writeTo);
   }
 
   /// Includes a server in the next polls.
