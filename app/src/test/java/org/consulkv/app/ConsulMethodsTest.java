@@ -199,6 +199,24 @@ class ConsulMethodsTest {
   }
 
   @Test
+  void changesAValueThatDirectsAProbeOnlyWithThePermissionToBind() {
+    assertThat(server.put("/v1/kv/p?tcp=%7Bvalue%7D", "h:1")).isEqualTo("200 true");
+    JsonNode writer = token("writer", "key \\\"p\\\" { policy = \\\"write\\\" }");
+    String token = "{'Token':'" + writer.path("SecretID").asText() + "',";
+    String entry = "'DirEnt':{'Key':'cA==','Value':'aDoy'}";
+    String operation = "{'KV':{'Verb':'set','DirEnt':{'Key':'p','Value':'aDoy'}}}";
+
+    assertThat(caller.call("KVS.Apply", token + "'Op':'set'," + entry + "}").toString())
+        .contains("directs a probe");
+    assertThat(caller.call("Txn.Apply", token + "'Ops':[" + operation + "]}").toString())
+        .contains("directs a probe");
+    assertThat(server.get("/v1/kv/p?raw")).isEqualTo("200 h:1");
+
+    asRoot("KVS.Apply", "'Op':'set'," + entry);
+    assertThat(server.get("/v1/kv/p?raw")).isEqualTo("200 h:2");
+  }
+
+  @Test
   void keepsAllBitsOfFlags() {
     asRoot("KVS.Apply", "'Op':'set','DirEnt':{'Key':'Zg==','Flags':18446744073709551615}");
 
