@@ -56,6 +56,7 @@ class TypicalMistakesTest {
           kv get app/ | add -recurse | kv get -recurse app/
           kv get -datacenter=x app/color | datacenters: dc1. | kv get -datacenter=dc1 app/color
           kv put -http=localhost:8080 h | http://localhost:8080 | kv put -http=http://localhost:8080 h
+          kv put -http={value} v h:1 | http://{value}/ | kv put -http=http://{value}/ v h:1
           kv put -tcp=localhost t | localhost:8080 | kv put -tcp=localhost:8080 t
           kv put -grpc=localhost g | localhost:8080 | kv put -grpc=localhost:8080 g
           """)
@@ -78,6 +79,11 @@ class TypicalMistakesTest {
           kv sync absent/ config | DIRECTORY PREFIX
           health backends/ | consul kv health
           members -status=up | alive
+          catalog nodes web | consul catalog nodes -help
+          kv put -cas app/color red | -modify-index
+          kv put -cas -modify-index=1 app/color red | consul kv get -detailed
+          kv delete -cas -modify-index=1 app/color | consul kv get -detailed
+          tls cert create -server -ca=absent.pem | consul tls ca create
           """)
   void hintsAtTheNextStep(String mistake, String hint) {
     assertThat(run(open, mistake)).containsSubsequence("Hint: ", hint);
@@ -113,6 +119,18 @@ class TypicalMistakesTest {
     String error = run(open, "kv rollback -at=1h young");
     String at = error.replaceAll("(?s).*410.*earliest possible point is " + point + ".*", "$1");
     assertThat(open.consul("kv", "rollback", "-at=" + at, "young")).startsWith("Success!");
+  }
+
+  @Test
+  void namesTheLineBreakThatEchoAddsToAnAddress() {
+    assertThat(run(open, "kv put -tcp={value} echoed h:1\n")).contains("line break");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"policy", "role"})
+  void saysHowToFindAPolicyOrRole(String kind) {
+    assertThat(run(secured, "acl token create -token=root -" + kind + "-name=absent"))
+        .contains("consul acl " + kind + " list");
   }
 
   @Test

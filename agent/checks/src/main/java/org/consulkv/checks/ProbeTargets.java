@@ -16,7 +16,7 @@ public final class ProbeTargets {
     if (!isUsable(check.http(), url -> HttpTarget.parse(url).hostPort())) {
       return Optional.of(
           "the HTTP target must be a URL with http:// or https://, such as"
-              + " http://localhost:8080/health");
+              + " http://{value}/health or http://localhost:8080/health");
     }
     if (!isUsable(check.tcp(), HostPort::parse)) {
       return Optional.of("the TCP target must be HOST:PORT, such as localhost:8080");

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 public abstract class Command {
+  private static final String NO_ARGUMENTS = "Too many arguments (expected 0";
+
   protected final FlagSet flags = new FlagSet();
   private final Set<String> reportedFlags = new HashSet<>();
   private List<String> correctedOrder = List.of();
@@ -62,6 +64,11 @@ public abstract class Command {
       return onInvalidFlags(e, terminal);
     }
     correctedOrder = OptionOrder.corrected(flags, arguments, ownArguments());
+    if (!rest.isEmpty() && !hasMisplacedOptions()) {
+      terminal.hintAfter(
+          NO_ARGUMENTS,
+          () -> List.of("This command takes only options. \"" + name() + " -help\" lists them."));
+    }
     int status = runAndReport(rest, terminal);
     if (hasMisplacedOptions()) {
       terminal.hint("Options come before arguments: " + correctedLine());
@@ -101,7 +108,11 @@ public abstract class Command {
     String usage = describe().usage();
     return usage.matches("consul (acl|agent|keyring) .*")
         ? usage
-        : usage.replaceFirst(" [^a-z].*", "") + " " + ShellWords.join(correctedOrder);
+        : name() + " " + ShellWords.join(correctedOrder);
+  }
+
+  private String name() {
+    return describe().usage().replaceFirst(" [^a-z].*", "");
   }
 
   /// Warns once about each flag that the command has not used. A command that runs until it is
@@ -131,7 +142,7 @@ public abstract class Command {
   /// @throws CommandError if there are arguments after the flags
   protected static void refuseArguments(List<String> arguments) {
     if (!arguments.isEmpty()) {
-      throw new CommandError("Too many arguments (expected 0, got " + arguments.size() + ")");
+      throw new CommandError(NO_ARGUMENTS + ", got " + arguments.size() + ")");
     }
   }
 

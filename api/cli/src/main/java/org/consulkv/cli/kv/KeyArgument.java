@@ -1,7 +1,13 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 
 /// Reads the argument with a key or prefix.
@@ -29,6 +35,28 @@ final class KeyArgument {
   static void noteWildcard(String key, Terminal terminal) {
     if (key.endsWith("*")) {
       terminal.hint("A * is no wildcard. For all keys with a prefix, use -recurse without the *.");
+    }
+  }
+
+  /// Points out a folder that was named without its slash. Scripts are spared the request.
+  static void noteFolder(Client client, String key, Terminal terminal) {
+    if (!terminal.isScreen()) {
+      return;
+    }
+    String folder = key + "/";
+    Request names =
+        client
+            .request("GET", "/v1/kv/" + PercentEncoding.key(folder))
+            .param("keys", "")
+            .param("separator", "/");
+    try (Response response = names.send()) {
+      if (response.status() == 200) {
+        terminal.hint(
+            ShellWords.quote(folder)
+                + " is a folder. For its keys, add -recurse before that name, with the slash.");
+      }
+    } catch (ClientError _) {
+      // The command has its result without the hint.
     }
   }
 

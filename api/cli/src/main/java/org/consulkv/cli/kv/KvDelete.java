@@ -55,8 +55,12 @@ public final class KvDelete extends ClientCommand {
     }
     try {
       int status = delete(client.delete("/v1/kv/" + PercentEncoding.key(key)), key, terminal);
-      if (status == ExitCode.OK && key.endsWith("/") && !recurse.isOn()) {
-        noteRemainingKeys(client, key, terminal);
+      if (status == ExitCode.OK && !recurse.isOn()) {
+        if (key.endsWith("/")) {
+          noteRemainingKeys(client, key, terminal);
+        } else {
+          KeyArgument.noteFolder(client, key, terminal);
+        }
       }
       KeyArgument.noteWildcard(key, terminal);
       return status;
@@ -123,7 +127,9 @@ public final class KvDelete extends ClientCommand {
       request.param("cas", Long.toUnsignedString(modifyIndex.number()));
     }
     if (!KvWrite.send(request)) {
-      return terminal.fail("Error! Did not delete key " + key + ": CAS failed");
+      terminal.error("Error! Did not delete key " + key + ": CAS failed");
+      terminal.hint(KvWrite.CAS_HINT);
+      return ExitCode.FAILED;
     }
     terminal.print("Success! Deleted key: " + key);
     return ExitCode.OK;

@@ -113,7 +113,7 @@ public final class KvGet extends ClientCommand {
     if (ttl.isOn()) {
       return list
           ? terminal.fail("Error! -ttl requires a single key")
-          : printTtl(request, key, terminal);
+          : printTtl(client, request, key, terminal);
     }
     boolean allNames = keys.isOn() && recurse.isOn() && !separator.isSet() && !hasListFlags();
     if (!allNames && (keys.isOn() || hasListFlags()) && !separator.text().isEmpty()) {
@@ -123,7 +123,7 @@ public final class KvGet extends ClientCommand {
       return printCount(request, terminal);
     }
     if (format.isJson()) {
-      return printJson(request, key, terminal);
+      return printJson(client, request, key, terminal);
     }
     if (keys.isOn()) {
       return printKeys(request, terminal);
@@ -131,7 +131,7 @@ public final class KvGet extends ClientCommand {
     if (detailed.isOn() && !at.isSet()) {
       request.param("details", "");
     }
-    return recurse.isOn() ? printTree(request, terminal) : printOne(request, key, terminal);
+    return recurse.isOn() ? printTree(request, terminal) : printOne(client, request, key, terminal);
   }
 
   private boolean hasListFlags() {
@@ -162,10 +162,10 @@ public final class KvGet extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private int printTtl(Request request, String key, Terminal terminal) {
+  private int printTtl(Client client, Request request, String key, Terminal terminal) {
     Response response = KvPair.orExplained(request.param("details", "").send());
     if (response.status() == KvPair.NOT_FOUND) {
-      return missing(key, terminal);
+      return missing(client, key, terminal);
     }
     String remaining = JsonObject.objectsOf(response.json()).getFirst().text("ExpiresIn");
     if (remaining.isEmpty()) {
@@ -175,19 +175,21 @@ public final class KvGet extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private int missing(String key, Terminal terminal) {
+  private int missing(Client client, String key, Terminal terminal) {
     terminal.error(
         (passing.isOn() ? "Error! No passing key exists at: " : "Error! No key exists at: ") + key);
     if (key.endsWith("/")) {
       terminal.hint("To read the keys of a folder, add -recurse before its name.");
     } else if (passing.isOn()) {
       terminal.hint("If the key exists, \"consul kv health KEY\" shows why it does not pass.");
+    } else {
+      KeyArgument.noteFolder(client, key, terminal);
     }
     KeyArgument.noteWildcard(key, terminal);
     return ExitCode.FAILED;
   }
 
-  private int printJson(Request request, String key, Terminal terminal) {
+  private int printJson(Client client, Request request, String key, Terminal terminal) {
     boolean list = keys.isOn() || recurse.isOn();
     if (list) {
       request.param(keys.isOn() ? "keys" : "recurse", "");
@@ -198,7 +200,7 @@ public final class KvGet extends ClientCommand {
     try (Response response = send(request, terminal).downloaded()) {
       Iterator<Object> entries = KvPair.elements(response);
       if (!list && !entries.hasNext()) {
-        return missing(key, terminal);
+        return missing(client, key, terminal);
       }
       OutputFormat.printJson(list ? entries : entries.next(), terminal);
     }
@@ -233,13 +235,13 @@ public final class KvGet extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private int printOne(Request request, String key, Terminal terminal) {
+  private int printOne(Client client, Request request, String key, Terminal terminal) {
     KvPair pair;
     try (Response response = send(request, terminal)) {
       pair = KvPair.next(response);
     }
     if (pair == null) {
-      return missing(key, terminal);
+      return missing(client, key, terminal);
     }
     if (raw.isOn()) {
       terminal.printRaw(pair.value());

@@ -150,12 +150,14 @@ public final class KvPut extends ClientCommand {
     if (KvWrite.send(request.param("cas", Long.toUnsignedString(index)))) {
       return reportSuccess(key, terminal);
     }
-    return terminal.fail(
+    terminal.error(
         "Error! Did not write to "
             + key
             + (index == 0
                 ? ": CAS performed with index=0 and key already exists."
                 : ": CAS failed"));
+    terminal.hint(KvWrite.CAS_HINT);
+    return ExitCode.FAILED;
   }
 
   private int acquireWithFence(Request request, Terminal terminal) {

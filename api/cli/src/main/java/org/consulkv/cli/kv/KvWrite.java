@@ -12,6 +12,10 @@ import org.consulkv.cli.json.JsonWriter;
 
 /// Requests that write keys.
 final class KvWrite {
+  static final String CAS_HINT =
+      "-modify-index must be the key's current ModifyIndex, which \"consul kv get -detailed KEY\""
+          + " shows.";
+
   private KvWrite() {}
 
   static Request put(Client client, String key, byte[] value, long flags) {

@@ -80,7 +80,7 @@ public final class TlsCertCreate extends Command {
     String kind = server.isOn() ? "server" : client.isOn() ? "client" : "cli";
     String caFile = ca.isSet() ? ca.text() : domain.text() + "-agent-ca.pem";
     String keyFile = key.isSet() ? key.text() : domain.text() + "-agent-ca-key.pem";
-    Issuer issuer = issuer(caFile, keyFile);
+    Issuer issuer = issuer(caFile, keyFile, terminal);
     if (server.isOn()) {
       terminal.print(WARNING);
     }
@@ -97,12 +97,17 @@ public final class TlsCertCreate extends Command {
     return ExitCode.OK;
   }
 
-  private static Issuer issuer(String caFile, String keyFile) {
+  private static Issuer issuer(String caFile, String keyFile, Terminal terminal) {
     try {
       return Issuer.read(Path.of(caFile), Path.of(keyFile));
     } catch (NoSuchFileException e) {
-      throw new CommandError(
-          "Error reading CA: open " + e.getMessage() + ": no such file or directory");
+      String error = "Error reading CA: open " + e.getMessage() + ": no such file or directory";
+      terminal.hintAfter(
+          error,
+          () ->
+              List.of(
+                  "Run \"consul tls ca create\" first, or name your authority with -ca and -key."));
+      throw new CommandError(error);
     } catch (IOException e) {
       throw new CommandError("Error reading CA: " + e.getMessage());
     }

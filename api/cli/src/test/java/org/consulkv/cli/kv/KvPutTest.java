@@ -64,10 +64,10 @@ class KvPutTest {
     agent.on("PUT /v1/kv/foo?cas=0", 200, "false").on("PUT /v1/kv/foo?cas=7", 200, "false");
     assertThat(shell.run("kv", "put", "-cas", "foo", "x")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo(
+        .startsWith(
             "Error! Did not write to foo: CAS performed with index=0 and key already exists.\n");
     assertThat(shell.run("kv", "put", "-cas", "-modify-index=7", "foo", "x")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Error! Did not write to foo: CAS failed\n");
+    assertThat(shell.err()).startsWith("Error! Did not write to foo: CAS failed\n");
   }
 
   @Test

@@ -121,6 +121,6 @@ class KvTreeCommandsTest {
     assertThat(shell.run("kv", "delete", "")).isEqualTo(1);
     assertThat(shell.err()).isEqualTo("Error! Missing KEY argument\n");
     assertThat(shell.run("kv", "delete", "-cas", "-modify-index=5", "a")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Error! Did not delete key a: CAS failed\n");
+    assertThat(shell.err()).startsWith("Error! Did not delete key a: CAS failed\n");
   }
 }

@@ -84,8 +84,8 @@ public final class ProbeGuard {
     String problem;
     if (address.isEmpty()) {
       problem =
-          "its check probes {value}, so it must be exactly HOST:PORT, such as 10.0.0.5:8080."
-              + " To store something else, remove the check with no-checks";
+          "its check probes {value}, so it must be exactly HOST:PORT, such as 10.0.0.5:8080,"
+              + " without a line break. To store something else, remove the check with no-checks";
     } else if (own.isOfServers() && ProbeTarget.isLocal(address.get())) {
       problem = ProbeTarget.NOT_FROM_SERVERS;
     } else {
