@@ -30,7 +30,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
-import org.consulkv.server.memory.HeapTrimmer;
+import org.consulkv.server.engine.capacity.HeapTrimmer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

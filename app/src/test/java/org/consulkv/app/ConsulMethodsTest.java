@@ -16,7 +16,7 @@ import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.consulrpc.wire.WireEncoder;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.operation.OperationExecutor;
+import org.consulkv.server.engine.operation.OperationExecutor;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;

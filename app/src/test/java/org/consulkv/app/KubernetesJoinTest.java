@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.Discovery;
-import org.consulkv.node.discovery.AddressDiscovery;
+import org.consulkv.node.autojoin.AddressDiscovery;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProgramTier;

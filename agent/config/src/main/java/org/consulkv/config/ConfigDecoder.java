@@ -19,7 +19,7 @@ import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.Settings.Setting;
 import org.consulkv.hcl.SyntaxNode;
-import org.consulkv.server.json.FieldSource;
+import org.consulkv.server.format.json.FieldSource;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the syntax tree of one source to settings, and checks it against [KeySchema]. Collects

@@ -2,8 +2,8 @@ package org.consulkv.config;
 
 import java.util.List;
 import org.consulkv.pki.KeyEncryption;
-import org.consulkv.server.connect.CaSettings;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.mesh.ca.CaSettings;
 import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 

@@ -9,9 +9,9 @@ import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
-import org.consulkv.server.json.FieldSource;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonType;
+import org.consulkv.server.format.json.FieldSource;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonType;
 
 /// Builds the services and checks that the configuration defines.
 final class DefinitionBuilder {

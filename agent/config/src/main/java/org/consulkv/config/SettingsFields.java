@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.server.json.FieldSource;
-import org.consulkv.server.json.JsonDocument;
+import org.consulkv.server.format.json.FieldSource;
+import org.consulkv.server.format.json.JsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of one block in a list of blocks, such as `services[0]`, including nested blocks.

@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinitionReader;
-import org.consulkv.server.json.FieldOption;
-import org.consulkv.server.json.FieldSource;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.json.MappedField;
+import org.consulkv.server.format.json.FieldOption;
+import org.consulkv.server.format.json.FieldSource;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonType;
+import org.consulkv.server.format.json.MappedField;
 import org.junit.jupiter.api.Test;
 
 /// Configuration files have a key for every field of a definition, and no active key without one.

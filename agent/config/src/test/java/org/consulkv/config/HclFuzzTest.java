@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.SyntaxException;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.acl.RuleParser;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.json.JsonDocument;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.format.json.JsonDocument;
+import org.consulkv.server.security.acl.RuleParser;
 import org.consulkv.testkit.fuzz.FuzzTarget;
 
 /// HCL and its JSON form: as syntax, as the rules of a policy, and as an agent's configuration.

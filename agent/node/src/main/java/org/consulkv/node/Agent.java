@@ -23,7 +23,7 @@ import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.Maintenance;
 
 /// A running agent, either a server or a client agent.
 ///

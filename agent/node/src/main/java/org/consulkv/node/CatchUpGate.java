@@ -6,7 +6,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.server.Server;
-import org.consulkv.server.error.UnusableStateException;
+import org.consulkv.server.engine.error.UnusableStateException;
 
 /// Rejects requests of other agents until a server that has just started has caught up with the
 /// leader. Without a leader it accepts requests after a few seconds, because it can answer stale

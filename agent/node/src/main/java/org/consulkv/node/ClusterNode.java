@@ -57,7 +57,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.TokenSource;
+import org.consulkv.server.engine.permission.TokenSource;
 import org.jspecify.annotations.Nullable;
 
 /// This agent's role in its cluster: a server, or a client agent, which stores no cluster state and

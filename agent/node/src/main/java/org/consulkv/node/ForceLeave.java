@@ -18,8 +18,8 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.membership.IsAgent;
+import org.consulkv.server.discovery.membership.IsAgent;
+import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.state.Indexed;
 
 /// Declares a failed member to have left. An agent does not know the members that failed before it

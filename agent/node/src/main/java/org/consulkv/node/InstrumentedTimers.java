@@ -13,8 +13,8 @@ import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

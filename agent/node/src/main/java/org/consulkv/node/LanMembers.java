@@ -20,10 +20,10 @@ import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.peer.ClusterMember;
-import org.consulkv.server.peer.ClusterMember.ServerPart;
-import org.consulkv.server.peer.ClusterMember.Status;
-import org.consulkv.server.peer.ClusterMembers;
+import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.server.engine.peer.ClusterMember.ServerPart;
+import org.consulkv.server.engine.peer.ClusterMember.Status;
+import org.consulkv.server.engine.peer.ClusterMembers;
 import org.jspecify.annotations.Nullable;
 
 /// The members of the LAN pool, for the tasks of the leader. Gossip describes client agents, and

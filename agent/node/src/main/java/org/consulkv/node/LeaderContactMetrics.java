@@ -7,8 +7,8 @@ import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.Server;
-import org.consulkv.server.autopilot.Autopilot;
-import org.consulkv.server.autopilot.ClusterHealth.ServerHealth;
+import org.consulkv.server.cluster.autopilot.Autopilot;
+import org.consulkv.server.cluster.autopilot.ClusterHealth.ServerHealth;
 
 /// Measures how long ago the followers heard from the leader, whenever the leader checks their
 /// health. Consul's name for it is `raft.leader.lastContact`.

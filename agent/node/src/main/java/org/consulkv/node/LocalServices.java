@@ -28,7 +28,7 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
 import org.consulkv.node.sync.ProxyDefaultsWatch;
 import org.consulkv.node.sync.SyncIntervals;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.state.kv.Binding.OwnCheck;
 

@@ -44,7 +44,7 @@ import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,9 +8,9 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.AclReplicator;
-import org.consulkv.server.condition.ConditionReport;
-import org.consulkv.server.condition.ServerConditions;
+import org.consulkv.server.cluster.condition.ConditionReport;
+import org.consulkv.server.cluster.condition.ServerConditions;
+import org.consulkv.server.security.acl.AclReplicator;
 
 /// Gauges for the health and capacity of the servers. The leader knows the health of all servers; a
 /// follower only reports whether there is a leader.

@@ -5,7 +5,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.server.settings.ServerObserver;
+import org.consulkv.server.engine.settings.ServerObserver;
 
 /// Records the infrequent operations of a server under Consul's names.
 ///

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.server.overview.Usage;
+import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogQueries;

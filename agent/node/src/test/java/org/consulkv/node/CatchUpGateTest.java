@@ -10,7 +10,7 @@ import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.settings.ServerConfig;
+import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;

@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
-import org.consulkv.server.condition.ServerConditions;
+import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.testkit.log.ScriptedHealth;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

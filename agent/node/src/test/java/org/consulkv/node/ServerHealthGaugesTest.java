@@ -8,7 +8,7 @@ import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
-import org.consulkv.server.condition.ServerConditions;
+import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.testkit.log.ScriptedHealth;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;

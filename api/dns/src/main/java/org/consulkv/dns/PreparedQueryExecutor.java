@@ -10,13 +10,13 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.operation.OperationExecutor;
-import org.consulkv.server.query.ExecuteOptions;
-import org.consulkv.server.query.QueryOperations;
-import org.consulkv.server.query.QueryResult;
+import org.consulkv.server.discovery.query.ExecuteOptions;
+import org.consulkv.server.discovery.query.QueryOperations;
+import org.consulkv.server.discovery.query.QueryResult;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.permission.Caller;
 
 /// Executes the prepared queries of this server.
 ///

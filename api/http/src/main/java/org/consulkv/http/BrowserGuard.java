@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.config.HttpConfig;
-import org.consulkv.http.call.ApiConfig;
-import org.consulkv.http.call.Headers;
+import org.consulkv.http.route.ApiConfig;
+import org.consulkv.http.route.Headers;
 
 /// Refuses the requests that a foreign web page makes a browser send: those from another origin,
 /// and those to a name that the page's owner has pointed at this agent (DNS rebinding). It relies

@@ -1,8 +1,8 @@
 package org.consulkv.http;
 
 import java.util.function.Supplier;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 import org.jspecify.annotations.Nullable;
 
 /// Starts with a few routes, and builds the whole table at the first request for another path. Its

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.AsciiString;
 import java.util.regex.Pattern;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.openapi.QueryParameters;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Route;
 import org.consulkv.node.limit.RequestLimiter;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Checks that apply to every request before it is routed: blocked endpoints, allowed methods,
 /// networks that may write, rate limits, and parameters without effect. A refused request is

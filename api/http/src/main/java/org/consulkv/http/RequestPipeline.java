@@ -3,14 +3,14 @@ package org.consulkv.http;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.audit.AuditedExchange;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.RequestBudget;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.stream.EventStream;
 import org.consulkv.node.limit.RequestLimiter;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a request to a route through its stages: audit, admission, the budget for large requests,

@@ -24,7 +24,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.server.Server;
-import org.consulkv.server.settings.ServerConfig;
+import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.kv.Key;

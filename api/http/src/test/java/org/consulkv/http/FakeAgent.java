@@ -51,7 +51,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;

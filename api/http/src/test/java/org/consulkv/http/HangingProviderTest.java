@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.consulkv.ports.SystemRandomSource;
-import org.consulkv.server.login.AuthMethods;
+import org.consulkv.server.security.login.AuthMethods;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.testkit.machine.Await;

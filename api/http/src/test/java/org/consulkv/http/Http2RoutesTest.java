@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
-import org.consulkv.server.settings.AclSettings;
+import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package org.consulkv.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 import org.junit.jupiter.api.Test;
 
 class LazyRoutesTest {

@@ -9,7 +9,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.http.read.CacheControl;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.fuzz.FuzzTarget;
 import org.junit.jupiter.api.Named;
 

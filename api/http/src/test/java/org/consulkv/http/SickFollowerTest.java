@@ -8,7 +8,7 @@ import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
-import org.consulkv.server.settings.AclSettings;
+import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.acl.TokenWrites;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

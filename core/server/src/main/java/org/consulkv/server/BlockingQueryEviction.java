@@ -6,8 +6,8 @@ import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
-import org.consulkv.server.blocking.BlockingQueries;
-import org.consulkv.server.log.ReadBarrier;
+import org.consulkv.server.engine.blocking.BlockingQueries;
+import org.consulkv.server.engine.log.ReadBarrier;
 
 /// Ends the blocking queries of a sick server, which might never see another change. Their clients
 /// repeat them, and then reach another server. It repeats while the server is sick, because queries

@@ -3,10 +3,10 @@ package org.consulkv.server;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.ports.LogMembership;
-import org.consulkv.server.peer.ClusterMembers;
-import org.consulkv.server.peer.ServerClient;
-import org.consulkv.server.settings.ServerConfig;
-import org.consulkv.server.settings.ServerObserver;
+import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.server.engine.peer.ServerClient;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.autopilot.AutopilotConfig;
 
 /// The components that a server needs to work with the other agents of its cluster.

@@ -2,10 +2,10 @@ package org.consulkv.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.settings.AclSettings;
-import org.consulkv.server.settings.ServerConfig;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Policy;

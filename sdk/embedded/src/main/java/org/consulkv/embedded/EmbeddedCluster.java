@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.embedding.TestControls;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.operation.Action;
-import org.consulkv.server.operator.SnapshotOperations;
+import org.consulkv.server.cluster.embedding.TestControls;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.permission.Caller;
 import org.jspecify.annotations.Nullable;
 
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset

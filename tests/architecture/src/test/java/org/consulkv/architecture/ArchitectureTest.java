@@ -124,7 +124,7 @@ class ArchitectureTest {
   void onlyJwtKeyUsesNimbus() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName("org.consulkv.server.login.JwtKey")
+        .doNotHaveFullyQualifiedName("org.consulkv.server.security.login.JwtKey")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.nimbusds..")
@@ -135,8 +135,7 @@ class ArchitectureTest {
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {
     onlyUsedBy(
-        "org\\.snakeyaml\\..*",
-        "cli\\.directory\\.Yaml(Parser|Tabs)|node\\.discovery\\.Kubeconfig");
+        "org\\.snakeyaml\\..*", "cli\\.directory\\.Yaml(Parser|Tabs)|node\\.autojoin\\.Kubeconfig");
   }
 
   @Test
@@ -180,7 +179,7 @@ class ArchitectureTest {
   void nothingOpensPrivateMembersByReflection() {
     onlyUsedBy(
         "java\\.lang\\..*\\.(setAccessible|trySetAccessible|privateLookupIn)\\(.*",
-        "state\\.HeapSize|server\\.json\\.RecordAccess|client\\.RecordBinder"
+        "state\\.HeapSize|server\\.format\\.json\\.RecordAccess|client\\.RecordBinder"
             + "|testkit\\..*|.*\\.jmh_generated\\..*");
   }
 
@@ -195,7 +194,7 @@ class ArchitectureTest {
             .map(JavaClass::getName)
             .toList();
 
-    assertThat(owners).contains("org.consulkv.server.catalog.CatalogJson");
+    assertThat(owners).contains("org.consulkv.server.discovery.catalog.CatalogJson");
     for (String owner : owners) {
       assertThat(Class.forName(owner)).isNotNull();
     }

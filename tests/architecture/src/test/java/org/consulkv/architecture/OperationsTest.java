@@ -27,14 +27,14 @@ class OperationsTest {
   private static final Pattern INSIDE = Pattern.compile("(state|server|benchmarks)\\..*");
 
   private static final Pattern RULES =
-      Pattern.compile("server\\.access\\.(Authorizer|ResolvedToken)");
+      Pattern.compile("server\\.engine\\.permission\\.(Authorizer|ResolvedToken)");
 
   private static final Pattern STATE =
       Pattern.compile(
           "state\\.(Snapshot|StateView|store\\.Store|(\\w+\\.)?Transaction|\\w+\\.\\w+(Queries|Tables?))"
-              + "|server\\.log\\.(CommandProposer|ReadBarrier)"
-              + "|server\\.blocking\\.BlockingQuer(y|ies)"
-              + "|server\\.operation\\.(Context|ReadContext)");
+              + "|server\\.engine\\.log\\.(CommandProposer|ReadBarrier)"
+              + "|server\\.engine\\.blocking\\.BlockingQuer(y|ies)"
+              + "|server\\.engine\\.operation\\.(Context|ReadContext)");
 
   private static final Map<String, String> MAY_USE_RULES =
       Map.of(
@@ -70,7 +70,7 @@ class OperationsTest {
           "waits for its own registration",
           "embedded.EmbeddedCluster",
           "controls its servers for the program that embeds them",
-          "http.call.ApiCall",
+          "http.route.ApiCall",
           "authenticates requests while access control is disabled",
           "node.ServerNode",
           "creates the configuration entries of its own configuration",
@@ -87,7 +87,7 @@ class OperationsTest {
   private static final Map<String, String> MAY_CHECK_PERMISSIONS =
       Map.of(
           "http.agent", "answers the agent's own endpoints",
-          "http.call", "enforces the guards of routes, and limits the size of requests",
+          "http.route", "enforces the guards of routes, and limits the size of requests",
           "http.event", "lists the events that this agent has received",
           "node.keyring", "changes the gossip keys",
           "node.takeover", "reports and retires a server that replaces those of Consul",
@@ -106,7 +106,7 @@ class OperationsTest {
     Set<String> checks = Set.of("require", "has", "hasAnyPermission", "readable");
     Predicate<AccessTarget> isCheck =
         target ->
-            name(target.getOwner()).equals("server.access.Caller")
+            name(target.getOwner()).equals("server.engine.permission.Caller")
                 && checks.contains(target.getName());
 
     assertThat(
@@ -138,7 +138,7 @@ class OperationsTest {
   void onlyOperationsReachTheStateAndTheLog() {
     Set<JavaClass> components = components();
 
-    assertThat(components).map(OperationsTest::name).contains("server.session.Sessions");
+    assertThat(components).map(OperationsTest::name).contains("server.keyvalue.session.Sessions");
     assertOnly(
         MAY_USE_STATE,
         type ->
@@ -156,7 +156,7 @@ class OperationsTest {
             accesses(
                 type,
                 target ->
-                    name(target.getOwner()).equals("server.access.Caller")
+                    name(target.getOwner()).equals("server.engine.permission.Caller")
                         && Set.of("SYSTEM", "unrestricted", "of").contains(target.getName())));
   }
 
@@ -221,13 +221,16 @@ class OperationsTest {
 
   /// The classes of the server that operations get from their context, except its settings.
   private static Set<JavaClass> components() {
-    return ArchitectureTest.CLASSES.get(ROOT + "server.operation.Components").getMethods().stream()
+    return ArchitectureTest.CLASSES
+        .get(ROOT + "server.engine.operation.Components")
+        .getMethods()
+        .stream()
         .filter(method -> method.getName().equals("install"))
         .flatMap(install -> install.getCallsOfSelf().stream())
         .flatMap(call -> call.getOrigin().getReferencedClassObjects().stream())
         .map(ReferencedClassObject::getValue)
-        .filter(
-            type -> name(type).startsWith("server.") && !name(type).startsWith("server.settings."))
+        .filter(type ->
+            name(type).startsWith("server.") && !name(type).startsWith("server.engine.settings."))
         .collect(Collectors.toSet());
   }
 

@@ -28,7 +28,7 @@ class SharedReadsTest {
   void readsAreComparedByValue() {
     List<JavaClass> reads =
         ArchitectureTest.CLASSES.stream()
-            .filter(type -> type.isAssignableTo("org.consulkv.server.operation.Read"))
+            .filter(type -> type.isAssignableTo("org.consulkv.server.engine.operation.Read"))
             .filter(type -> !type.isInterface())
             .toList();
 

@@ -1,23 +1,23 @@
 package org.consulkv.config.definition;
 
-import static org.consulkv.server.json.FieldOption.INPUT_ONLY;
-import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
-import static org.consulkv.server.json.FieldOption.alias;
-import static org.consulkv.server.json.FieldOption.orElse;
-import static org.consulkv.server.json.FieldOption.readBy;
-import static org.consulkv.server.json.JsonTypes.INT32;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.FieldOption.INPUT_ONLY;
+import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.format.json.FieldOption.alias;
+import static org.consulkv.server.format.json.FieldOption.orElse;
+import static org.consulkv.server.format.json.FieldOption.readBy;
+import static org.consulkv.server.format.json.JsonTypes.INT32;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
-import org.consulkv.server.json.FieldOption;
-import org.consulkv.server.json.FieldSource;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonType;
+import org.consulkv.server.format.json.FieldOption;
+import org.consulkv.server.format.json.FieldSource;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonType;
 
 /// The JSON of a check's definition, in requests, configuration files and saved files.
 public final class CheckJson {

@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
-import org.consulkv.server.json.JsonTypes;
-import org.consulkv.server.keycheck.KeyCheckOperations;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
 import org.consulkv.state.kv.Binding.OwnCheck;
 
 /// Converts between the definition of a check and the form in which a key stores its own check.

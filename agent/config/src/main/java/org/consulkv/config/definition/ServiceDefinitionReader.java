@@ -1,18 +1,18 @@
 package org.consulkv.config.definition;
 
-import static org.consulkv.server.json.FieldOption.alias;
-import static org.consulkv.server.json.FieldOption.readBy;
+import static org.consulkv.server.format.json.FieldOption.alias;
+import static org.consulkv.server.format.json.FieldOption.readBy;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.checks.CheckDefinition;
-import org.consulkv.server.catalog.CatalogJson;
-import org.consulkv.server.catalog.RegistrationValidator;
-import org.consulkv.server.json.FieldSource;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.discovery.catalog.RegistrationValidator;
+import org.consulkv.server.format.json.FieldSource;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.checks.CheckDefinition;
-import org.consulkv.server.catalog.MeshValidator;
-import org.consulkv.server.catalog.MetaValidator;
-import org.consulkv.server.catalog.RegistrationValidator;
-import org.consulkv.server.log.NameValidator;
+import org.consulkv.server.discovery.catalog.MeshValidator;
+import org.consulkv.server.discovery.catalog.MetaValidator;
+import org.consulkv.server.discovery.catalog.RegistrationValidator;
+import org.consulkv.server.engine.log.NameValidator;
 import org.consulkv.state.catalog.Service;
 
 /// Validates service definitions. The messages are Consul's.

@@ -9,9 +9,9 @@ import org.consulkv.node.acl.AclCalls.AclDigest;
 import org.consulkv.node.acl.AclCalls.GlobalTokenResult;
 import org.consulkv.node.acl.AclCalls.Permissions;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
-import org.consulkv.server.acl.ReplicaDigest;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.security.acl.PrimaryDatacenter.GlobalToken;
+import org.consulkv.server.security.acl.ReplicaDigest;
 import org.consulkv.state.acl.AclId;
 
 /// Converts permissions and digests to and from the messages of `acl_calls.proto`.

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
 import org.consulkv.ports.AuditTrail;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.access.TokenSource;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.engine.permission.TokenSource;
 
 /// Authenticates the callers of this agent, with the tokens of a [TokenSource] and its recovery
 /// token.

@@ -15,13 +15,13 @@ import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Authorizer;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.access.TokenSource;
-import org.consulkv.server.acl.AclResolver;
-import org.consulkv.server.call.ServerTokens;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.ServerTokens;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.server.security.acl.AclResolver;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves tokens on a client agent by calling servers, and caches the answers for

@@ -17,15 +17,15 @@ import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.acl.AclReplicator;
-import org.consulkv.server.acl.PrimaryDatacenter;
-import org.consulkv.server.acl.PrimaryDatacenter.Changes;
-import org.consulkv.server.acl.PrimaryDatacenter.ChangesRequest;
-import org.consulkv.server.acl.PrimaryDatacenter.GlobalToken;
-import org.consulkv.server.acl.PrimaryDatacenter.TokenRequest;
-import org.consulkv.server.acl.PrimaryTokenCache;
-import org.consulkv.server.replication.ReplicationSource;
-import org.consulkv.server.settings.AclSettings;
+import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.security.acl.AclReplicator;
+import org.consulkv.server.security.acl.PrimaryDatacenter;
+import org.consulkv.server.security.acl.PrimaryDatacenter.Changes;
+import org.consulkv.server.security.acl.PrimaryDatacenter.ChangesRequest;
+import org.consulkv.server.security.acl.PrimaryDatacenter.GlobalToken;
+import org.consulkv.server.security.acl.PrimaryDatacenter.TokenRequest;
+import org.consulkv.server.security.acl.PrimaryTokenCache;
+import org.consulkv.server.security.replication.ReplicationSource;
 import org.consulkv.state.codec.CallMethod;
 
 /// Carries the calls of secondary datacenters to the primary one.

@@ -5,11 +5,11 @@ import org.consulkv.node.acl.AclCalls.Resolution;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.access.ResolvedToken;
-import org.consulkv.server.call.ServerTokens;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.error.UnusableStateException;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.ServerTokens;
+import org.consulkv.server.engine.permission.ResolvedToken;
 import org.jspecify.annotations.Nullable;
 
 /// Answers the [RemoteTokens] of client agents, with the permissions that the leader knows.

@@ -2,7 +2,7 @@ package org.consulkv.node.bootstrap;
 
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.peer.ServerReport;
+import org.consulkv.server.engine.peer.ServerReport;
 
 /// Calls to other servers during the bootstrap of a cluster.
 ///

@@ -19,7 +19,7 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
-import org.consulkv.server.peer.ServerReport;
+import org.consulkv.server.engine.peer.ServerReport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -26,10 +26,10 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.peer.ChecksumReport;
-import org.consulkv.server.peer.ClusterMember;
-import org.consulkv.server.peer.ServerClient;
-import org.consulkv.server.peer.ServerReport;
+import org.consulkv.server.engine.peer.ChecksumReport;
+import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.server.engine.peer.ServerClient;
+import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.codec.CallMethod;
 

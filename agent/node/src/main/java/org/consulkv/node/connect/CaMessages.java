@@ -3,9 +3,9 @@ package org.consulkv.node.connect;
 import java.util.Optional;
 import org.consulkv.node.connect.CaCalls.SignResult;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.connect.CaClient.Signed;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.mesh.ca.CaClient.Signed;
 
 /// Converts the results of the certificate authority to and from the responses of `ca_calls.proto`.
 final class CaMessages {

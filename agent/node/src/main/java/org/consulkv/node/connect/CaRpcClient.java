@@ -7,8 +7,8 @@ import org.consulkv.node.connect.CaCalls.CaRequest;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.connect.CaClient;
-import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.mesh.ca.CaClient;
+import org.consulkv.server.mesh.ca.CaClient.Signed;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.connect.ServiceCa;
 

@@ -16,16 +16,16 @@ import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.call.CallExecutor;
-import org.consulkv.server.connect.CaClient;
-import org.consulkv.server.connect.CaOperations;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.error.UnusableStateException;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.operation.Action;
-import org.consulkv.server.operation.OperationExecutor;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.CallExecutor;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.mesh.ca.CaClient;
+import org.consulkv.server.mesh.ca.CaOperations;
 
 /// Answers the calls to the certificate authority on a server.
 ///

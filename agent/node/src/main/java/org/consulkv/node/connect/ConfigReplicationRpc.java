@@ -13,9 +13,9 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.configentry.ConfigDigest;
-import org.consulkv.server.configentry.ConfigReplicationSource;
-import org.consulkv.server.configentry.ConfigReplicator;
+import org.consulkv.server.mesh.configentry.ConfigDigest;
+import org.consulkv.server.mesh.configentry.ConfigReplicationSource;
+import org.consulkv.server.mesh.configentry.ConfigReplicator;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 

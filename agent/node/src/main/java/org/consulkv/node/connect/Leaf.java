@@ -1,8 +1,8 @@
 package org.consulkv.node.connect;
 
 import java.time.Instant;
-import org.consulkv.server.connect.CaClient;
-import org.consulkv.server.connect.PublicCertificate;
+import org.consulkv.server.mesh.ca.CaClient;
+import org.consulkv.server.mesh.ca.PublicCertificate;
 
 /// The certificate of a service with its private key.
 ///

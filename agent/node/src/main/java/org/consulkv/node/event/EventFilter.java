@@ -1,11 +1,11 @@
 package org.consulkv.node.event;
 
-import static org.consulkv.server.error.ApiException.refused;
+import static org.consulkv.server.engine.error.ApiException.refused;
 
 import java.util.Collection;
 import java.util.Map;
 import org.consulkv.ports.regex.Regex;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 
 /// Decides whether an event is for this node. The regular expressions have RE2's syntax and match
 /// any part of a name.

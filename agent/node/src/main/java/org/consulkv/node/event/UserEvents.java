@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.regex.Regex;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

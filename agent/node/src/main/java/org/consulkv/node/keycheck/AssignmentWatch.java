@@ -9,8 +9,8 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
-import org.consulkv.server.keycheck.Assignment;
-import org.consulkv.server.keycheck.AssignmentPage;
+import org.consulkv.server.keyvalue.keycheck.Assignment;
+import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 
 /// Follows the checks that this agent has to run, with one blocking call. While it fails, the agent
 /// continues with the checks that it has.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.checks.CheckStatus;
-import org.consulkv.server.keycheck.AssignmentPage;
+import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// An agent's access to the own checks of keys that belong to its node.

@@ -13,9 +13,9 @@ import org.consulkv.node.keycheck.KeyCheckCalls.ResultsStored;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.keycheck.AssignmentPage;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 

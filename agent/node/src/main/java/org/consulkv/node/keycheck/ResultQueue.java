@@ -13,7 +13,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
-import org.consulkv.server.keycheck.KeyCheckOperations;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

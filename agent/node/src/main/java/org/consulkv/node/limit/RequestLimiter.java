@@ -7,8 +7,8 @@ import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.TokenBucket;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,7 +15,7 @@ import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.server.access.PermissionDeniedException;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.state.Indexed;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -15,8 +15,8 @@ import org.consulkv.checks.Probe;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
-import org.consulkv.server.catalog.AliasTarget;
-import org.consulkv.server.error.UnusableStateException;
+import org.consulkv.server.discovery.catalog.AliasTarget;
+import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.Check;
 

@@ -10,7 +10,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.node.local.CatalogItem.OfCheck;
 import org.consulkv.node.local.CatalogItem.OfNode;
 import org.consulkv.node.local.CatalogItem.OfService;
-import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;

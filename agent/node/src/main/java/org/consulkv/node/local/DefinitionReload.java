@@ -12,7 +12,7 @@ import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,7 @@ final class DefinitionReload {
     this.registrations = registrations;
   }
 
-  /// @throws org.consulkv.server.error.ApiException if a definition cannot be registered
+  /// @throws org.consulkv.server.engine.error.ApiException if a definition cannot be registered
   void requireAllowed(Definitions definitions) {
     requireSidecarPorts(definitions);
     Set<String> services = new TreeSet<>(FoldedName.ORDER);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
-import org.consulkv.server.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.catalog.AgentPermissions;
-import org.consulkv.server.catalog.CatalogPermissions;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.discovery.catalog.CatalogPermissions;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 

@@ -23,7 +23,7 @@ import org.consulkv.node.local.CatalogItem.OfService;
 import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.GraceOutput;
-import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.jspecify.annotations.Nullable;

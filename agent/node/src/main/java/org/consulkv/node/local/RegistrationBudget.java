@@ -6,8 +6,8 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.Probe;
 import org.consulkv.config.definition.ServiceDefinition;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.catalog.Service;
 

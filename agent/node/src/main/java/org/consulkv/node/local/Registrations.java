@@ -1,6 +1,6 @@
 package org.consulkv.node.local;
 
-import static org.consulkv.server.error.ApiException.refused;
+import static org.consulkv.server.engine.error.ApiException.refused;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,11 +25,11 @@ import org.consulkv.config.definition.Sidecar.SidecarPorts;
 import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.catalog.Maintenance;
-import org.consulkv.server.catalog.MeshValidator;
-import org.consulkv.server.catalog.RegistrationValidator;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.discovery.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.MeshValidator;
+import org.consulkv.server.discovery.catalog.RegistrationValidator;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package org.consulkv.node.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.consulkv.server.json.FieldOption.INPUT_ONLY;
-import static org.consulkv.server.json.FieldOption.NULLABLE;
-import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
-import static org.consulkv.server.json.FieldOption.readBy;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.FieldOption.INPUT_ONLY;
+import static org.consulkv.server.format.json.FieldOption.NULLABLE;
+import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.format.json.FieldOption.readBy;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,10 +18,10 @@ import org.consulkv.checks.CheckStatus;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
-import org.consulkv.server.catalog.CatalogJson;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.SyntaxFields;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.SyntaxFields;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;

@@ -10,9 +10,9 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.node.maintenance.MaintenanceCalls.Redemption;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.catalog.Maintenance.Change;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.discovery.catalog.Maintenance.Change;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// The changes that wait on the leader until their agents fetch and confirm them. A ticket is the
 /// random name of one. It is no secret: all members of the pool see it.

@@ -8,8 +8,8 @@ import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.query.QueryCalls.RemoteQuery;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.server.query.ExecuteOptions;
-import org.consulkv.server.query.RemoteDatacenters;
+import org.consulkv.server.discovery.query.ExecuteOptions;
+import org.consulkv.server.discovery.query.RemoteDatacenters;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.query.PreparedQuery;
 

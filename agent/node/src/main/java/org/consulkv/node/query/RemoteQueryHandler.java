@@ -7,11 +7,11 @@ import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.call.CallExecutor;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.query.ExecuteOptions;
-import org.consulkv.server.query.PreparedQueries;
-import org.consulkv.server.query.QueryOperations;
+import org.consulkv.server.discovery.query.ExecuteOptions;
+import org.consulkv.server.discovery.query.PreparedQueries;
+import org.consulkv.server.discovery.query.QueryOperations;
+import org.consulkv.server.engine.gateway.CallExecutor;
+import org.consulkv.server.engine.log.Consistency;
 
 /// Executes prepared queries of other datacenters on this server, with its current state.
 ///

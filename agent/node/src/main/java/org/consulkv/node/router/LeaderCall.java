@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// A call to the leader, which is retried while there is none.
 final class LeaderCall extends RetryingCall<Optional<Bytes>> {

@@ -27,7 +27,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.rpc.RpcClient;
-import org.consulkv.server.log.LeaderRetryPause;
+import org.consulkv.server.engine.log.LeaderRetryPause;
 
 /// Sends requests to the leader, to any server of this datacenter, and to other datacenters. While
 /// no server can answer, requests wait and are retried up to `rpc_hold_timeout`.
@@ -144,7 +144,7 @@ public final class Router implements AutoCloseable {
   /// Sends and receives bodies of any length. Blocks, also while no server can answer.
   ///
   /// @param destination the receiver
-  /// @throws org.consulkv.server.error.ApiException if no server can answer
+  /// @throws org.consulkv.server.engine.error.ApiException if no server can answer
   public InputStream exchange(Destination destination, String method, InputStream request)
       throws IOException {
     return rateLimiter.exchange(() -> new StreamingCall(this).send(destination, method, request));

@@ -12,8 +12,8 @@ import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.TokenBucket;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Counts and limits the calls of a client agent to servers, by `limits.rpc_rate` and

@@ -11,7 +11,7 @@ import org.consulkv.node.router.ServerSelector.Choice;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// A call to any server of a datacenter. If a server does not answer, the next one is tried at
 /// once. After all have failed, the call waits before it is retried.

@@ -10,8 +10,8 @@ import org.consulkv.node.router.Router.Destination;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// A streaming request to another agent. It is retried only if no part of it was read, or if it can
 /// be read again from its start.

@@ -2,7 +2,7 @@ package org.consulkv.node.sync;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;

@@ -29,9 +29,9 @@ import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.codec.CallMethod;
 import org.jspecify.annotations.Nullable;
 

@@ -22,8 +22,8 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.ca.CertificateAuthority;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

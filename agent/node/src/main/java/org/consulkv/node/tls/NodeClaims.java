@@ -10,13 +10,13 @@ import org.consulkv.node.cluster.VerifiedServers;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.Denial;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
 
 /// Decides on a server for which node a caller may act, and in whose name it gets a certificate
 /// (ADR 0248). Operations check `node:write` in addition.

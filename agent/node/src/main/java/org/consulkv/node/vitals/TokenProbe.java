@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.ports.AuditTrail;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.access.TokenSource;
-import org.consulkv.server.catalog.AgentPermissions;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.TokenSource;
 
 /// Finds out whether the agent's own tokens permit what they are for. The results are those of
 /// `AgentVitals.agent_token`.

@@ -32,10 +32,10 @@ import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.WorkerThreads;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.condition.ConditionReport;
-import org.consulkv.server.operator.ScheduleStatus;
+import org.consulkv.server.cluster.condition.ConditionReport;
+import org.consulkv.server.cluster.operator.ScheduleStatus;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the probes of a running agent. Callers share the examination that is in progress.

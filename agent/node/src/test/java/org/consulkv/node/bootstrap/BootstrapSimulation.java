@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.ports.LogStatus.Peer;
-import org.consulkv.server.peer.ServerReport;
+import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.state.StateVersion;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;

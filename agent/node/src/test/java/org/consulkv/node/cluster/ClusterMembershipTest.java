@@ -18,7 +18,7 @@ import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 import org.junit.jupiter.api.Test;
 
 class ClusterMembershipTest {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.connect.CaClient.Signed;
+import org.consulkv.server.mesh.ca.CaClient.Signed;
 import org.junit.jupiter.api.Test;
 
 class CaMessagesTest {

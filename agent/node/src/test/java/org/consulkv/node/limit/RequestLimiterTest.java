@@ -8,8 +8,8 @@ import org.consulkv.config.RequestLimitConfig.Mode;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.limit.RequestLimiter.Kind;
 import org.consulkv.node.metrics.AgentMetrics;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

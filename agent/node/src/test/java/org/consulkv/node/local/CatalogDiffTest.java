@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;

@@ -13,7 +13,7 @@ import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.Definitions;
-import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonDecodeException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

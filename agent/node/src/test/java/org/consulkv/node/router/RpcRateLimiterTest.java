@@ -21,8 +21,8 @@ import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.node.metrics.MetricsHistory;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

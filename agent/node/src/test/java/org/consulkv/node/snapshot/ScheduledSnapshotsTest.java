@@ -22,7 +22,7 @@ import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.config.RaftConfig.SnapshotCommandConfig;
 import org.consulkv.config.RaftConfig.SnapshotSchedule;
-import org.consulkv.server.operator.ScheduleStatus;
+import org.consulkv.server.cluster.operator.ScheduleStatus;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;

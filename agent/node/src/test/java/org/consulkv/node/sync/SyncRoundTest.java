@@ -16,7 +16,7 @@ import org.consulkv.node.local.CatalogItem;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.SyncPlan.SyncStep;
-import org.consulkv.server.catalog.CatalogView;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Node;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.acl.AclResolver;
+import org.consulkv.server.security.acl.AclResolver;
 
 /// Access control: its API, and the calls with which an agent resolves a token for its own
 /// endpoints.

@@ -15,8 +15,8 @@ import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.node.router.CallWorkers;
-import org.consulkv.server.catalog.ProxyJson;
-import org.consulkv.server.json.JsonDecodeException;
+import org.consulkv.server.discovery.catalog.ProxyJson;
+import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.state.catalog.Proxy;
 
 /// The catalog, health, coordinates and prepared queries.

@@ -7,7 +7,7 @@ import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.route.RegisteredProxies;
 import org.consulkv.http.HttpServer;
-import org.consulkv.http.call.ApiConfig;
+import org.consulkv.http.route.ApiConfig;
 import org.consulkv.node.Agent;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.takeover.Visibility;

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.wire.JsonBody;
-import org.consulkv.http.call.ApiConfig;
+import org.consulkv.http.route.ApiConfig;
 import org.consulkv.ports.Bytes;
 
 /// Keys, transactions and sessions.

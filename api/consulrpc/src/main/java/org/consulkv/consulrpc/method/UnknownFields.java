@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.consulrpc.wire.Shape;
-import org.consulkv.server.translation.DroppedFields;
-import org.consulkv.server.translation.DroppedFields.Verdict;
+import org.consulkv.server.format.translation.DroppedFields;
+import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.pki.Blake2b;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.catalog.ProxyJson;
+import org.consulkv.server.discovery.catalog.ProxyJson;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;

@@ -5,9 +5,9 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.definition.ProxyDefaults;
-import org.consulkv.http.call.Headers;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.server.json.Json;
+import org.consulkv.http.route.Headers;
+import org.consulkv.server.format.json.Json;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.jspecify.annotations.Nullable;
 

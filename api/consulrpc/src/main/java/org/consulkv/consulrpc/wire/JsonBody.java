@@ -11,9 +11,9 @@ import java.util.SequencedMap;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonReader;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON of an answer, which is encoded once for all replies that contain it.

@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.translation.DroppedFields;
-import org.consulkv.server.translation.DroppedFields.Verdict;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.translation.DroppedFields;
+import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -23,7 +23,7 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
-import org.consulkv.server.acl.AclResolver;
+import org.consulkv.server.security.acl.AclResolver;
 
 /// Forwards questions to servers that can answer them.
 ///

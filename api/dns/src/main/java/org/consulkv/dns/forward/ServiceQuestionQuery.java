@@ -14,7 +14,7 @@ import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.server.catalog.CatalogReader;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.xbill.DNS.Record;
 
 /// Looks up the encoded response to a question about a service, which other agents cache and watch.

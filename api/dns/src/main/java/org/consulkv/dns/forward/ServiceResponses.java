@@ -10,7 +10,7 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
-import org.consulkv.server.access.Caller;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package org.consulkv.dns.forward;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.operation.OperationExecutor;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.operation.OperationExecutor;
 
 /// Decides by `allow_stale` and `max_stale` whether a server may answer without a barrier.
 public final class StalenessPolicy {

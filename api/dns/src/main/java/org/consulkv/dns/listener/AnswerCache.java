@@ -7,7 +7,7 @@ import java.util.Map;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsResponse;
-import org.consulkv.server.access.Caller;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 

@@ -12,9 +12,9 @@ import org.consulkv.dns.forward.TokenWarnings;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.UnusableStateException;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.permission.Caller;
 
 /// Where the answers of an agent come from.
 public sealed interface AnswerSource {

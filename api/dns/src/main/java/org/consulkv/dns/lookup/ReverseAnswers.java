@@ -3,7 +3,7 @@ package org.consulkv.dns.lookup;
 import java.net.InetAddress;
 import java.util.Optional;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
-import org.consulkv.server.catalog.CatalogReader;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
-import org.consulkv.server.catalog.CatalogReader;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Node;
 import org.xbill.DNS.Name;

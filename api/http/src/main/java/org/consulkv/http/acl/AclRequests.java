@@ -5,18 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Headers;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.operation.Action;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.acl.AclId;
 
 /// The parsing and formatting that the endpoints of access control share.

@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.server.acl.AclJson;
-import org.consulkv.server.acl.PermissionCheck;
-import org.consulkv.server.acl.RuleParser;
-import org.consulkv.server.acl.TokenReads;
-import org.consulkv.server.acl.TokenReads.AgentPolicy;
-import org.consulkv.server.acl.TokenWrites;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
-import org.consulkv.server.replication.ReplicationStatus;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.security.acl.AclJson;
+import org.consulkv.server.security.acl.PermissionCheck;
+import org.consulkv.server.security.acl.RuleParser;
+import org.consulkv.server.security.acl.TokenReads;
+import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
+import org.consulkv.server.security.acl.TokenWrites;
+import org.consulkv.server.security.replication.ReplicationStatus;
 
 /// `/v1/acl`: all endpoints of access control.
 ///

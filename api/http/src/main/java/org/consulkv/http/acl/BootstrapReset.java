@@ -6,8 +6,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// The file `acl-bootstrap-reset` in the data directory of the leader. An operator who has lost all
 /// management tokens writes into it the reset index that the refusal to bootstrap names; it counts

@@ -1,9 +1,9 @@
 package org.consulkv.http.acl;
 
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 
 /// The endpoints of access control while it is disabled: every request is refused.
 public final class DisabledAclRoutes {

@@ -2,16 +2,16 @@ package org.consulkv.http.acl;
 
 import static org.consulkv.http.acl.AclRequests.MALFORMED_BODY;
 import static org.consulkv.http.acl.AclRequests.body;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
-import org.consulkv.server.acl.AclJson;
-import org.consulkv.server.acl.TokenReads;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.login.LoginOperations;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.format.json.JsonType;
+import org.consulkv.server.security.acl.AclJson;
+import org.consulkv.server.security.acl.TokenReads;
+import org.consulkv.server.security.login.LoginOperations;
 
 /// `/v1/acl/login`, `/v1/acl/logout`, `/v1/acl/oidc`, and the auth methods that a login page
 /// offers.

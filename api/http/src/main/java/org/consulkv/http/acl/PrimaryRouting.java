@@ -2,12 +2,12 @@ package org.consulkv.http.acl;
 
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.acl.TokenReads;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route;
+import org.consulkv.server.security.acl.TokenReads;
 
 /// Forwards requests about tokens of the primary datacenter from a secondary one. In the primary
 /// datacenter, all methods return the endpoint unchanged.

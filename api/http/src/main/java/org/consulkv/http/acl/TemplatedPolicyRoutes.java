@@ -3,11 +3,11 @@ package org.consulkv.http.acl;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.Choices;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
-import org.consulkv.server.acl.AclJson;
-import org.consulkv.server.acl.PolicyTemplate;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.security.acl.AclJson;
+import org.consulkv.server.security.acl.PolicyTemplate;
 import org.consulkv.state.acl.Policy;
 
 /// `/v1/acl/templated-policies` and `/v1/acl/templated-policy`.

@@ -1,15 +1,15 @@
 package org.consulkv.http.agent;
 
-import static org.consulkv.server.json.JsonTypes.ANY;
-import static org.consulkv.server.json.JsonTypes.TEXT_MAP;
+import static org.consulkv.server.format.json.JsonTypes.ANY;
+import static org.consulkv.server.format.json.JsonTypes.TEXT_MAP;
 
 import java.util.List;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.metrics.MetricsDump;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonTypes;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonTypes;
 
 /// The JSON of `/v1/agent/self`, `/members` and `/metrics`.
 public final class AgentJson {

@@ -2,9 +2,9 @@ package org.consulkv.http.agent;
 
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.http.route.ApiCall;
 import org.jspecify.annotations.Nullable;
 
 /// A response that ends when the client disconnects, the agent stops, or the caller's token no

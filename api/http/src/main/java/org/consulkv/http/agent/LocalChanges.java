@@ -4,10 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.consulkv.http.call.ApiCall;
+import org.consulkv.http.route.ApiCall;
 import org.consulkv.node.Agent;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.access.Permission;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
 
 /// Answers requests that change this agent's services and checks. The response waits for the
 /// catalog, so that the client finds its change there. It reports success even if the servers

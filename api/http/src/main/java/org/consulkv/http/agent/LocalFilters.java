@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.ports.HeapShare;
-import org.consulkv.server.blocking.QueryEvaluator;
-import org.consulkv.server.filter.Filter;
+import org.consulkv.server.engine.blocking.QueryEvaluator;
+import org.consulkv.server.format.filter.Filter;
 
 /// Applies filters to the agent's own services, checks and members. A filter can take half a
 /// second, so it waits for its turn on another thread, like a long query of a server.
@@ -22,7 +22,7 @@ public final class LocalFilters {
 
   /// Returns the values that match the filter; at once if its text is empty.
   ///
-  /// @throws org.consulkv.server.error.ApiException if too many filters are waiting
+  /// @throws org.consulkv.server.engine.error.ApiException if too many filters are waiting
   <T> CompletableFuture<List<T>> select(
       String text, Function<String, Filter<T>> parser, List<T> values) {
     if (text.isEmpty()) {

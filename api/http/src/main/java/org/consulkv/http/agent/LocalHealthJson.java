@@ -1,15 +1,15 @@
 package org.consulkv.http.agent;
 
-import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
-import static org.consulkv.server.json.JsonTypes.DOCUMENT;
-import static org.consulkv.server.json.JsonTypes.INT32;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.FieldOption.EMPTY_AS_NULL;
+import static org.consulkv.server.format.json.JsonTypes.DOCUMENT;
+import static org.consulkv.server.format.json.JsonTypes.INT32;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import org.consulkv.node.local.LocalHealth;
-import org.consulkv.server.catalog.CatalogJson;
-import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Check;
 
 /// Writes the health of a local service.

@@ -5,19 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.local.LocalHealth;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.catalog.AgentPermissions;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.catalog.Service;
 
 /// The health of local services, which also determines the HTTP status:

@@ -2,13 +2,13 @@ package org.consulkv.http.agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.Agent;
 import org.consulkv.node.lifecycle.AgentException;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Membership of the gossip pools: `/v1/agent/join` and `/v1/agent/force-leave`.
 public final class MembershipRoutes {

@@ -1,13 +1,13 @@
 package org.consulkv.http.agent;
 
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsDump;
-import org.consulkv.server.json.Json;
+import org.consulkv.server.format.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/agent/metrics/stream`: sends the metrics of each interval as one line of JSON,

@@ -3,10 +3,10 @@ package org.consulkv.http.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.consulkv.config.LogLevel;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.

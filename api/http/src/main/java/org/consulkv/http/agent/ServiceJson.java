@@ -1,19 +1,19 @@
 package org.consulkv.http.agent;
 
-import static org.consulkv.server.json.FieldOption.NULL_AS_EMPTY;
-import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
-import static org.consulkv.server.json.FieldOption.OMIT_NULL;
+import static org.consulkv.server.format.json.FieldOption.NULL_AS_EMPTY;
+import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.format.json.FieldOption.OMIT_NULL;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.server.catalog.CatalogJson;
-import org.consulkv.server.catalog.MeshValidator;
-import org.consulkv.server.catalog.ProxyJson;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.discovery.catalog.MeshValidator;
+import org.consulkv.server.discovery.catalog.ProxyJson;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;

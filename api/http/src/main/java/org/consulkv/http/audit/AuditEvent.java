@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiCall;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 

@@ -9,7 +9,7 @@ import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
-import org.consulkv.server.access.PermissionDeniedException;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
 /// Records the calls of agents that change something, with the guarantees of HTTP requests.

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.http.route.ApiCall;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// Records a request in the audit log. Every response passes through its exchange, so no endpoint

@@ -1,10 +1,10 @@
 package org.consulkv.http.catalog;
 
-import org.consulkv.server.catalog.CatalogJson;
-import org.consulkv.server.json.FieldSource;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.format.json.FieldSource;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;

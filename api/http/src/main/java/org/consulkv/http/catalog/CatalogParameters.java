@@ -2,12 +2,12 @@ package org.consulkv.http.catalog;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.catalog.ListOptions;
-import org.consulkv.server.catalog.WanAddresses;
-import org.consulkv.server.filter.Filter;
-import org.consulkv.server.filter.Selectors;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.server.discovery.catalog.ListOptions;
+import org.consulkv.server.discovery.catalog.WanAddresses;
+import org.consulkv.server.format.filter.Filter;
+import org.consulkv.server.format.filter.Selectors;
 
 /// Parses the parameters that the reads of the catalog share.
 public final class CatalogParameters {
@@ -15,7 +15,7 @@ public final class CatalogParameters {
 
   private CatalogParameters() {}
 
-  /// @throws org.consulkv.server.error.ApiException if the filter is malformed
+  /// @throws org.consulkv.server.engine.error.ApiException if the filter is malformed
   static <T> ListOptions<T> list(ApiCall call, Selectors<T> selectors) {
     QueryString query = call.query();
     if (query.isEmpty()) {

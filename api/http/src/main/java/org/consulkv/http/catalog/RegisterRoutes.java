@@ -2,15 +2,15 @@ package org.consulkv.http.catalog;
 
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
-import org.consulkv.server.catalog.CatalogWrites;
-import org.consulkv.server.catalog.Maintenance;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.Maintenance;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.

@@ -1,29 +1,29 @@
 package org.consulkv.http.connect;
 
 import static org.consulkv.http.connect.ConnectRequests.guarded;
-import static org.consulkv.server.json.JsonTypes.FLAG;
+import static org.consulkv.server.format.json.JsonTypes.FLAG;
 
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.ApiConfig;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.intention.Decision;
-import org.consulkv.server.intention.IntentionReads;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.operation.Read;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiConfig;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.format.json.JsonType;
+import org.consulkv.server.mesh.intention.Decision;
+import org.consulkv.server.mesh.intention.IntentionReads;
 
 /// The two endpoints that decide whether one service may connect to another.
 public final class AuthorizeRoutes {

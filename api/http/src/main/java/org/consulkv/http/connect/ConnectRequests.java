@@ -1,12 +1,12 @@
 package org.consulkv.http.connect;
 
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Route;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Route;
 import org.consulkv.node.connect.ServiceIdentities;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.intention.IntentionBody;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.mesh.intention.IntentionBody;
 
 /// Checks and parameters that the endpoints of this package share.
 final class ConnectRequests {

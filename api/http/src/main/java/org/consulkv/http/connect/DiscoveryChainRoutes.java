@@ -2,20 +2,20 @@ package org.consulkv.http.connect;
 
 import static org.consulkv.http.connect.ConnectRequests.guarded;
 
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.discovery.ChainCompiler;
-import org.consulkv.server.discovery.ChainCompiler.Compiled;
-import org.consulkv.server.discovery.ChainOverrides;
-import org.consulkv.server.discovery.ChainRead;
-import org.consulkv.server.json.ConfigJson;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.json.ConfigJson;
+import org.consulkv.server.mesh.chain.ChainCompiler;
+import org.consulkv.server.mesh.chain.ChainCompiler.Compiled;
+import org.consulkv.server.mesh.chain.ChainOverrides;
+import org.consulkv.server.mesh.chain.ChainRead;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/discovery-chain/:service`.

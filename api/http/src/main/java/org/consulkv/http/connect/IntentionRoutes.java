@@ -4,27 +4,27 @@ import static org.consulkv.http.connect.ConnectRequests.destination;
 import static org.consulkv.http.connect.ConnectRequests.guarded;
 import static org.consulkv.http.connect.ConnectRequests.require;
 import static org.consulkv.http.connect.ConnectRequests.source;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.server.filter.Filter;
-import org.consulkv.server.intention.Intention;
-import org.consulkv.server.intention.IntentionBody;
-import org.consulkv.server.intention.IntentionJson;
-import org.consulkv.server.intention.IntentionReads;
-import org.consulkv.server.intention.IntentionWrites;
-import org.consulkv.server.operation.Action;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.format.filter.Filter;
+import org.consulkv.server.mesh.intention.Intention;
+import org.consulkv.server.mesh.intention.IntentionBody;
+import org.consulkv.server.mesh.intention.IntentionJson;
+import org.consulkv.server.mesh.intention.IntentionReads;
+import org.consulkv.server.mesh.intention.IntentionWrites;
 
 /// `/v1/connect/intentions`, except `check`.
 public final class IntentionRoutes {

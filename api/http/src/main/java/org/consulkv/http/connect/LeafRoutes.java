@@ -1,31 +1,31 @@
 package org.consulkv.http.connect;
 
-import static org.consulkv.server.json.JsonTypes.TEXT;
-import static org.consulkv.server.json.JsonTypes.TIME;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
-import org.consulkv.http.call.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.TokenWatch;
 import org.consulkv.node.connect.Leaf;
 import org.consulkv.node.connect.LeafCache;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.connect.SpiffeIds;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.mesh.ca.SpiffeIds;
 
 /// `/v1/agent/connect/ca/leaf/:service`.
 public final class LeafRoutes {

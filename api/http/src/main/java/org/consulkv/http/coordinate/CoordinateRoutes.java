@@ -3,18 +3,18 @@ package org.consulkv.http.coordinate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.server.coordinate.CoordinateJson;
-import org.consulkv.server.coordinate.CoordinateOperations;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonTypes;
+import org.consulkv.server.discovery.coordinate.CoordinateJson;
+import org.consulkv.server.discovery.coordinate.CoordinateOperations;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// `/v1/coordinate`.

@@ -5,16 +5,17 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
 
 /// Reads and validates the definitions of services and checks in request bodies.
 public final class DefinitionBodyReader {
   private DefinitionBodyReader() {}
 
-  /// @throws org.consulkv.server.error.ApiException if the definition is malformed or invalid
+  /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
+  ///   invalid
   public static ServiceDefinition service(ApiCall call) {
     ServiceDefinition read =
         call.decode(bytes -> ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(bytes))));
@@ -22,7 +23,8 @@ public final class DefinitionBodyReader {
     return read.withDefaultToken(call.token());
   }
 
-  /// @throws org.consulkv.server.error.ApiException if the definition is malformed or invalid
+  /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
+  ///   invalid
   public static CheckDefinition check(ApiCall call) {
     CheckDefinition read;
     boolean badStatus;

@@ -6,13 +6,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// `GET /v1/agent/debug/threads` and `/v1/agent/debug/recording`. They take the place of Consul's
 /// `/debug/pprof`, and have its rule: `operator:read`, or `enable_debug` without access control.

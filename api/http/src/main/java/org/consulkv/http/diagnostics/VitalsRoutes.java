@@ -1,12 +1,12 @@
 package org.consulkv.http.diagnostics;
 
-import static org.consulkv.server.json.JsonTypes.TEXTS;
+import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
 import java.util.List;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.vitals.Vitals;
 import org.consulkv.node.vitals.Vitals.ServerVitals;
 import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
@@ -17,8 +17,8 @@ import org.consulkv.node.vitals.VitalsCalls.Disk;
 import org.consulkv.node.vitals.VitalsCalls.Link;
 import org.consulkv.node.vitals.VitalsCalls.Protection;
 import org.consulkv.node.vitals.VitalsCalls.Replica;
-import org.consulkv.server.json.FieldOption;
-import org.consulkv.server.json.JsonMapping;
+import org.consulkv.server.format.json.FieldOption;
+import org.consulkv.server.format.json.JsonMapping;
 
 /// `GET /v1/agent/vitals`, `/v1/operator/vitals` and `/v1/internal/faults`, for `consul doctor`.
 /// The agent that receives a request answers it, so they work without a leader. Consul has none of

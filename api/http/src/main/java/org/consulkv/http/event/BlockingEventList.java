@@ -2,9 +2,9 @@ package org.consulkv.http.event;
 
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.TokenWatch;
 import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.TokenWatch;
 import org.consulkv.node.event.UserEvents;
 import org.jspecify.annotations.Nullable;
 

@@ -1,28 +1,28 @@
 package org.consulkv.http.event;
 
-import static org.consulkv.server.json.FieldOption.EMPTY_AS_NULL;
-import static org.consulkv.server.json.JsonTypes.INT32;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.FieldOption.EMPTY_AS_NULL;
+import static org.consulkv.server.format.json.JsonTypes.INT32;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route.Scope;
-import org.consulkv.http.call.Route.Trait;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route.Scope;
+import org.consulkv.http.route.Route.Trait;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Access;
-import org.consulkv.server.access.Resource;
-import org.consulkv.server.access.ResultFilter;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.text.GoNumberParser;
 
 /// `/v1/event`.
 public final class EventRoutes {

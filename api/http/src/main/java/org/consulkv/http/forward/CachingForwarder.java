@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.RequestOrigin;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.CacheControl;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.RequestOrigin;
+import org.consulkv.http.route.Route;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheKey;
@@ -24,10 +24,10 @@ import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.access.Denial;
-import org.consulkv.server.acl.AclResolver;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.security.acl.AclResolver;
 
 /// Caches responses of other agents for requests with `?cached`.
 ///

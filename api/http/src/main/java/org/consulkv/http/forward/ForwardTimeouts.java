@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.WaitTimes;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.error.ApiException;
+import org.consulkv.server.engine.error.ApiException;
 
 /// How long to wait for the response of another agent.
 ///

@@ -8,12 +8,12 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import org.consulkv.http.call.RequestOrigin;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.MemoryBudget;
@@ -23,8 +23,8 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /// A request that another agent forwarded, with its response in one message.

@@ -3,7 +3,7 @@ package org.consulkv.http.forward;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.consulkv.http.call.RequestOrigin;
+import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.ports.Bytes;
 
 /// A request that one agent forwards to another.

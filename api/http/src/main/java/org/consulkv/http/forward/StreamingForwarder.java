@@ -10,15 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.RequestBudget;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.RequestBudget;
+import org.consulkv.http.route.Route;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.ports.Bytes;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Forwards requests with a long body or response as streams. Each uses its own connection to the
 /// other agent, so their number is limited; further requests wait.

@@ -1,26 +1,26 @@
 package org.consulkv.http.keyring;
 
-import static org.consulkv.server.json.FieldOption.OMIT_EMPTY;
-import static org.consulkv.server.json.JsonTypes.INT32;
-import static org.consulkv.server.json.JsonTypes.TEXT;
-import static org.consulkv.server.json.JsonTypes.TEXT_MAP;
+import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.format.json.JsonTypes.INT32;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.TEXT_MAP;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
-import org.consulkv.server.access.Permission;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.text.GoNumberParser;
 
 /// The gossip encryption keys: `/v1/operator/keyring`.
 public final class KeyringRoutes {

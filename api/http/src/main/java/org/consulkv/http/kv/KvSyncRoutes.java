@@ -1,13 +1,13 @@
 package org.consulkv.http.kv;
 
 import java.util.OptionalLong;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.kv.KvSync;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.keyvalue.kv.KvSync;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvOutcome;
 

@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 
 /// Builds the OpenAPI 3.1 document. The routes decide which operations exist, what they need, and
 /// whether they block, stream, cache or reach other datacenters. `operations.txt` adds names,

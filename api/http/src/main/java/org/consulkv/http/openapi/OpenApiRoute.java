@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.SharedBody;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Routes;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/agent/openapi.json`. The document is built for the first request.

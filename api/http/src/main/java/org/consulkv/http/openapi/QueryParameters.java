@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,7 +143,7 @@ public final class QueryParameters {
 
   /// Notes the parameters without effect in the call, for the header of its response.
   ///
-  /// @throws org.consulkv.server.error.ApiException if one selects an excluded feature
+  /// @throws org.consulkv.server.engine.error.ApiException if one selects an excluded feature
   public void check(ApiCall call) {
     Route route = call.route();
     Route.Method method = Objects.requireNonNull(route.method(call.methodName()));

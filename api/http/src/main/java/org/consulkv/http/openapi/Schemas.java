@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.consulkv.server.json.FieldOption;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonScalar;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.json.MappedField;
+import org.consulkv.server.format.json.FieldOption;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonScalar;
+import org.consulkv.server.format.json.JsonType;
+import org.consulkv.server.format.json.MappedField;
 
 /// Translates the mappings of [ApiObjects] and the types of `types.txt` into JSON Schema.
 final class Schemas {

@@ -1,25 +1,25 @@
 package org.consulkv.http.operator;
 
-import static org.consulkv.server.json.JsonTypes.FLAG;
-import static org.consulkv.server.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.FLAG;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.OptionalLong;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.autopilot.AutopilotJson;
-import org.consulkv.server.autopilot.AutopilotOperations;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.operation.Action;
-import org.consulkv.server.operator.RaftConfiguration;
-import org.consulkv.server.operator.RaftOperations;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.cluster.autopilot.AutopilotJson;
+import org.consulkv.server.cluster.autopilot.AutopilotOperations;
+import org.consulkv.server.cluster.operator.RaftConfiguration;
+import org.consulkv.server.cluster.operator.RaftOperations;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonType;
 import org.consulkv.state.Checksum;
 import org.consulkv.state.autopilot.AutopilotConfig;
 

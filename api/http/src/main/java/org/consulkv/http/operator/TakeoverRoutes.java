@@ -2,9 +2,9 @@ package org.consulkv.http.operator;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Routes;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.takeover.ConsulServer;
 import org.consulkv.node.takeover.Mode;
 import org.consulkv.node.takeover.Takeover;
@@ -12,11 +12,11 @@ import org.consulkv.node.takeover.Takeover.Answer;
 import org.consulkv.node.takeover.Takeover.Status;
 import org.consulkv.node.takeover.TakeoverCalls.ServerState;
 import org.consulkv.node.takeover.TakeoverCalls.Settings;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.FieldOption;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.json.JsonTypes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.format.json.FieldOption;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonTypes;
 
 /// `/v1/operator/consul-clients`: whether the agents of HashiCorp Consul use these servers. Consul
 /// does not have it.

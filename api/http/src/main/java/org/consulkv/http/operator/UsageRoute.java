@@ -9,25 +9,25 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Subrequest;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonObject;
-import org.consulkv.server.json.JsonReader;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.overview.Usage;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.server.discovery.overview.Usage;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.format.json.JsonType;
+import org.consulkv.server.format.text.GoNumberParser;
 
 /// `/v1/operator/usage`. With `?global`, it sends the same request to each datacenter in turn, so
 /// that each checks the caller's token. Only the read of this datacenter can block.

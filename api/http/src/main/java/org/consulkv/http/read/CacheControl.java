@@ -2,9 +2,9 @@ package org.consulkv.http.read;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.format.text.GoNumberParser;
 
 /// The directives of a request's `Cache-Control` header.
 ///

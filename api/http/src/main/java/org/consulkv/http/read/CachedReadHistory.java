@@ -2,9 +2,9 @@ package org.consulkv.http.read;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Route;
 
 /// The most recent queries with `?cached`. Consul reports `X-Cache: HIT` from the second request
 /// on.
@@ -25,7 +25,7 @@ final class CachedReadHistory {
   /// Adds to the options whether the response counts as cached, and for how long it may be returned
   /// while there is no leader. Queries that Consul refreshes in the background may be of any age.
   ///
-  /// @throws org.consulkv.server.error.ApiException if `Cache-Control` is malformed
+  /// @throws org.consulkv.server.engine.error.ApiException if `Cache-Control` is malformed
   ReadOptions cached(ApiCall call, ReadOptions options, Object query) {
     QueryString parameters = call.query();
     if (parameters.isEmpty()

@@ -2,8 +2,8 @@ package org.consulkv.http.read;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.route.ApiCall;
 import org.consulkv.state.Indexed;
 
 /// A read that is evaluated on another thread, because it visits too many rows for the event loop.

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
-import org.consulkv.http.call.Headers;
-import org.consulkv.server.json.Json;
+import org.consulkv.http.route.Headers;
+import org.consulkv.server.format.json.Json;
 
 /// A JSON value or, if nothing was found, status 404 with a message.
 public record NotFoundFormat<T>(JsonWriter<T> writer, String message)

@@ -6,25 +6,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.ApiErrors;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiErrors;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Route;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.access.Caller;
-import org.consulkv.server.blocking.QueryEvaluator.Place;
-import org.consulkv.server.error.ErrorKind;
-import org.consulkv.server.error.UnusableStateException;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.log.ReadBarrier;
-import org.consulkv.server.operation.PreparedRead;
-import org.consulkv.server.operation.Read;
-import org.consulkv.server.operation.ResultEncoder;
+import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.operation.PreparedRead;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +67,8 @@ public final class ReadHandler {
   /// than `max_stale`, the leader is asked instead. Reads about services may be stale by default,
   /// up to `discovery_max_stale`.
   ///
-  /// @throws org.consulkv.server.error.ApiException if a parameter is malformed, or two contradict
-  ///   each other
+  /// @throws org.consulkv.server.engine.error.ApiException if a parameter is malformed, or two
+  ///   contradict each other
   public ReadOptions options(ApiCall call) {
     ReadOptions requested = ReadOptions.of(call);
     Duration maxStale = requested.maxStale().orElse(null);
@@ -166,7 +166,7 @@ public final class ReadHandler {
 
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.
   ///
-  /// @throws org.consulkv.server.error.ApiException if `Cache-Control` is malformed
+  /// @throws org.consulkv.server.engine.error.ApiException if `Cache-Control` is malformed
   public ReadOptions cached(ApiCall call, ReadOptions options, Object query) {
     return cachedReads.cached(call, options, query);
   }

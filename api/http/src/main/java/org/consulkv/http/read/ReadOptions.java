@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.server.error.ApiException;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.format.text.GoNumberParser;
 
 /// How a client wants a read to be answered: consistency, blocking and caching.
 ///

@@ -10,7 +10,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 import org.consulkv.ports.HeapShare;
 import org.consulkv.ports.OutputBudget;
-import org.consulkv.server.blocking.QueryEvaluator;
+import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a read and its format. The body is encoded once for all clients that get the same

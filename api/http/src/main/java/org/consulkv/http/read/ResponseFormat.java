@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.consulkv.http.call.Headers;
-import org.consulkv.server.json.Json;
+import org.consulkv.http.route.Headers;
+import org.consulkv.server.format.json.Json;
 
 /// Encodes one type of result as a response body.
 public interface ResponseFormat<T> {

@@ -1,16 +1,16 @@
 package org.consulkv.http.session;
 
 import java.util.List;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.server.session.NewSession;
-import org.consulkv.server.session.SessionJson;
-import org.consulkv.server.session.SessionOperations;
+import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.SessionJson;
+import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.state.session.Session;
 
 /// `/v1/session`.

@@ -1,6 +1,6 @@
 package org.consulkv.http.snapshot;
 
-import static org.consulkv.server.json.JsonTypes.INT64;
+import static org.consulkv.server.format.json.JsonTypes.INT64;
 
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.json.JsonMapping;
-import org.consulkv.server.log.Consistency;
-import org.consulkv.server.migration.ConsulExport;
-import org.consulkv.server.migration.ConversionReport;
-import org.consulkv.server.operator.ScheduleStatus;
-import org.consulkv.server.operator.SnapshotOperations;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.cluster.migration.ConsulExport;
+import org.consulkv.server.cluster.migration.ConversionReport;
+import org.consulkv.server.cluster.operator.ScheduleStatus;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.format.json.JsonMapping;
 
 /// `/v1/snapshot`: saves and restores the state as an archive, which is streamed in both
 /// directions. The guards deny a request before its body is received.

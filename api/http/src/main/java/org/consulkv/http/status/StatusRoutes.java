@@ -1,15 +1,15 @@
 package org.consulkv.http.status;
 
-import static org.consulkv.server.json.JsonTypes.TEXT;
-import static org.consulkv.server.json.JsonTypes.TEXTS;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.Route;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.server.json.JsonType;
-import org.consulkv.server.operation.Action;
-import org.consulkv.server.operator.RaftOperations;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
+import org.consulkv.http.route.Routes;
+import org.consulkv.server.cluster.operator.RaftOperations;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.format.json.JsonType;
 
 /// `/v1/status`: the addresses of the leader and of the Raft group. Any server answers from its own
 /// state.

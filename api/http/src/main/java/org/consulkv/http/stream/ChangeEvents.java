@@ -2,10 +2,10 @@ package org.consulkv.http.stream;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.kv.ChangeId;
-import org.consulkv.server.kv.ChangeSequence;
-import org.consulkv.server.kv.KvJson;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.keyvalue.kv.ChangeId;
+import org.consulkv.server.keyvalue.kv.ChangeSequence;
+import org.consulkv.server.keyvalue.kv.KvJson;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.kv.KvEntry;
 

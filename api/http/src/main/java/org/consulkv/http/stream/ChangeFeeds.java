@@ -3,15 +3,15 @@ package org.consulkv.http.stream;
 import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiCall;
 import org.consulkv.ports.HeapShare;
-import org.consulkv.server.kv.ChangeId;
-import org.consulkv.server.kv.ChangeSet;
-import org.consulkv.server.kv.PassingChanges;
-import org.consulkv.server.kv.PassingSets;
-import org.consulkv.server.log.Consistency;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.keyvalue.kv.ChangeId;
+import org.consulkv.server.keyvalue.kv.ChangeSet;
+import org.consulkv.server.keyvalue.kv.PassingChanges;
+import org.consulkv.server.keyvalue.kv.PassingSets;
 import org.consulkv.state.kv.Key;
 
 /// Answers the polls of streams of changes on a server.

@@ -2,10 +2,10 @@ package org.consulkv.http.stream;
 
 import java.util.List;
 import java.util.Set;
-import org.consulkv.http.call.ApiCall;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.server.kv.ChangeId;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.server.keyvalue.kv.ChangeId;
 
 /// A stream of the changes below a key prefix. Servers answer its polls with encoded events
 /// ([ChangePoll]).

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.server.json.Json;
+import org.consulkv.server.format.json.Json;
 
 /// How the events of a stream are framed. In both formats, an event is a JSON object on one line.
 enum EventFormat {

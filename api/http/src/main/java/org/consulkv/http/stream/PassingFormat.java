@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.kv.PassingChanges.Difference;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.keyvalue.kv.PassingChanges.Difference;
 
 /// The response to a poll of a stream of passing keys. It has the same form as that of a
 /// [ChangePoll].

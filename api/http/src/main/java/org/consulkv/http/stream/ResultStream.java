@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Headers;
-import org.consulkv.http.call.Route;
 import org.consulkv.http.listener.Response;
-import org.consulkv.server.text.GoNumberParser;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Route;
+import org.consulkv.server.format.text.GoNumberParser;
 import org.jspecify.annotations.Nullable;
 
 /// A stream of whole results. Its polls are the ordinary blocking queries of the endpoint.

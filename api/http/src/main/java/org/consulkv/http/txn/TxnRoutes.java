@@ -1,18 +1,18 @@
 package org.consulkv.http.txn;
 
 import java.util.function.Consumer;
-import org.consulkv.http.call.ApiCall;
-import org.consulkv.http.call.Guard;
-import org.consulkv.http.call.RequestRouting;
-import org.consulkv.http.call.Routes;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
+import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.RequestRouting;
+import org.consulkv.http.route.Routes;
 import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.txn.TxnOperations;
-import org.consulkv.server.txn.TxnResult;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.keyvalue.txn.TxnOperations;
+import org.consulkv.server.keyvalue.txn.TxnResult;
 import org.consulkv.state.txn.TxnCommand;
 
 /// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.UiConfig;
-import org.consulkv.http.call.Headers;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.route.Headers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.filter.Filter;
-import org.consulkv.server.filter.Selectors;
+import org.consulkv.server.format.filter.Filter;
+import org.consulkv.server.format.filter.Selectors;
 import org.junit.jupiter.api.Test;
 
 class LocalFiltersTest {

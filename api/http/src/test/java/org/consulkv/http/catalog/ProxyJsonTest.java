@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.consulkv.server.catalog.CatalogJson;
-import org.consulkv.server.json.Json;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.JsonObject;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-/// Compiles discovery chains from routers, splitters and resolvers.
+/// Service discovery: the catalog with its health, and the ways to query it.
 @NullMarked
 package org.consulkv.server.discovery;
 

@@ -9,10 +9,10 @@ import java.util.Optional;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.ports.Timers;
-import org.consulkv.server.peer.ClusterMember;
-import org.consulkv.server.peer.ClusterMember.ServerPart;
-import org.consulkv.server.peer.ClusterMember.Status;
-import org.consulkv.server.peer.ClusterMembers;
+import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.server.engine.peer.ClusterMember.ServerPart;
+import org.consulkv.server.engine.peer.ClusterMember.Status;
+import org.consulkv.server.engine.peer.ClusterMembers;
 import org.jspecify.annotations.Nullable;
 
 /// Shows the simulated server the members as the gossip of one server's machine sees them.

@@ -12,11 +12,11 @@ import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
-import org.consulkv.server.catalog.CatalogSelectors;
-import org.consulkv.server.catalog.HealthReads;
-import org.consulkv.server.catalog.ListOptions;
-import org.consulkv.server.catalog.WanAddresses;
-import org.consulkv.server.filter.Filter;
+import org.consulkv.server.discovery.catalog.CatalogSelectors;
+import org.consulkv.server.discovery.catalog.HealthReads;
+import org.consulkv.server.discovery.catalog.ListOptions;
+import org.consulkv.server.discovery.catalog.WanAddresses;
+import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
 /// An application that watches the healthy instances of the large service with blocking queries.

@@ -38,8 +38,8 @@ import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
-import org.consulkv.server.json.JsonDecodeException;
-import org.consulkv.server.json.SyntaxFields;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.SyntaxFields;
 import org.consulkv.state.catalog.Node;
 
 /// A client agent with one service, and the product's own anti-entropy, watch of its catalog entry,

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.autojoin;
+
+import org.jspecify.annotations.NullMarked;

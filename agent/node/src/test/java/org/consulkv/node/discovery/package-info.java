@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.discovery;
-
-import org.jspecify.annotations.NullMarked;

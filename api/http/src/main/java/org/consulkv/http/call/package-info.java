@@ -1,5 +1,0 @@
-/// One request to the API as its endpoint sees it: routes, parameters, the caller, and responses.
-@NullMarked
-package org.consulkv.http.call;
-
-import org.jspecify.annotations.NullMarked;

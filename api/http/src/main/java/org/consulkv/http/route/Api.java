@@ -1,0 +1,88 @@
+package org.consulkv.http.route;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Optional;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.listener.Response;
+import org.consulkv.node.acl.Authenticator;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.security.acl.AclResolver;
+
+/// The parts of an agent that all requests use.
+///
+/// Threading: immutable, so thread-safe.
+public final class Api {
+  private final ApiConfig config;
+  private final RequestRouting routing;
+  private final Authenticator access;
+  private final Optional<OperationExecutor> operations;
+  private final byte[] commonHeaders;
+
+  /// @param operations empty on a client agent
+  public Api(
+      ApiConfig config,
+      RequestRouting routing,
+      Authenticator access,
+      Optional<OperationExecutor> operations) {
+    this.config = config;
+    this.routing = routing;
+    this.access = access;
+    this.operations = operations;
+    String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
+    commonHeaders = policy.getBytes(ISO_8859_1);
+  }
+
+  public ApiConfig config() {
+    return config;
+  }
+
+  public RequestRouting routing() {
+    return routing;
+  }
+
+  public Authenticator access() {
+    return access;
+  }
+
+  /// The executor of this server. Client agents forward the requests that need it.
+  public OperationExecutor operations() {
+    return operations.orElseThrow(() -> new IllegalStateException("a client agent has no state"));
+  }
+
+  /// A response with the headers that all endpoints share.
+  ///
+  /// @param settings of the agent that the client is connected to
+  public Response reply(int status, ResponseSettings settings) {
+    Response reply = Response.of(status).headerLines(commonHeaders);
+    return settings.translates() ? reply.headerLines(Headers.TRANSLATED) : reply;
+  }
+
+  /// The error response to a failed request.
+  public Response failure(
+      Route route, String method, ResponseSettings settings, Throwable problem) {
+    ApiException error = ApiErrors.asApi(problem);
+    boolean isServerError =
+        route.has(Route.Trait.UNKNOWN_TOKEN_IS_500)
+            && AclResolver.NOT_FOUND.equals(error.getMessage());
+    Response reply = reply(isServerError ? 500 : ApiErrors.status(error.kind()), settings);
+    if (route.has(Route.Trait.ERRORS_CARRY_META)
+        && error.kind() != ErrorKind.BAD_REQUEST
+        && method.equals("GET")) {
+      reply
+          .index(1)
+          .header(Headers.KNOWN_LEADER, "false")
+          .header(Headers.LAST_CONTACT, 0)
+          .headerLines(Headers.QUERY_BACKEND);
+    }
+    String message =
+        error.getMessage() == null
+            ? ""
+            : Quoting.abbreviate(error.getMessage(), HttpLimits.MESSAGE_CHARS);
+    return reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8));
+  }
+}

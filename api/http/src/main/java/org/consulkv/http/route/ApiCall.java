@@ -1,0 +1,487 @@
+package org.consulkv.http.route;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.request.QueryString;
+import org.consulkv.http.request.RequestPath;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonType;
+import org.jspecify.annotations.Nullable;
+
+/// One request to a route of the API: its parameters, the caller's permissions, and the methods
+/// that send the response.
+///
+/// Threading: the connection's event loop, except the methods that send.
+public final class ApiCall {
+
+  private final Api api;
+  private final Route route;
+  private final String methodName;
+  private final Route.@Nullable Method method;
+  private final RequestPath path;
+  private String target;
+
+  private final @Nullable RequestOrigin origin;
+  private QueryString query = QueryString.EMPTY;
+  private final HttpHeaders headers;
+  private @Nullable Exchange exchange;
+  private long startNanos;
+  private List<String> ignoredParameters = List.of();
+
+  /// Null until the request is authenticated.
+  private @Nullable Caller caller;
+
+  /// The client's request if this call is one of the reads that its stream consists of.
+  private @Nullable ApiCall streamRequest;
+
+  /// @param target path and query as the client sent them
+  /// @param origin the agent and client that the request came from; null unless another agent
+  ///   forwarded it
+  public ApiCall(
+      Api api,
+      Route route,
+      String methodName,
+      RequestPath path,
+      String target,
+      HttpHeaders headers,
+      @Nullable RequestOrigin origin) {
+    this.api = api;
+    this.route = route;
+    this.methodName = methodName;
+    this.path = path;
+    this.target = target;
+    this.headers = headers;
+
+    this.origin = origin;
+    method = route.method(methodName);
+  }
+
+  /// The largest request body in bytes.
+  public long bodyLimit() {
+    return method == null ? HttpLimits.SMALL_REQUEST_BYTES : method.bodyLimit();
+  }
+
+  /// Whether the body is read while the request is answered.
+  public boolean streamsBody() {
+    return method != null && route.has(Route.Trait.STREAMS_BODY) && methodName.equals("PUT");
+  }
+
+  /// Starts the request, whose response goes to this exchange.
+  public void begin(Exchange its) {
+    exchange = its;
+    startNanos = System.nanoTime();
+  }
+
+  /// Parses the parameters, and returns the error if they are malformed.
+  public QueryString.@Nullable Malformed parseQuery() {
+    try {
+      query = QueryString.of(target);
+      return null;
+    } catch (QueryString.Malformed e) {
+      return e;
+    }
+  }
+
+  /// Executes one read for this request, such as a poll of its stream. The read is routed and
+  /// authorized like any other, but is not admitted, audited or measured again.
+  ///
+  /// @param readTarget the same path, with the parameters of the read
+  public void readFor(String readTarget, Exchange receiver) {
+    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, origin);
+    read.streamRequest = this;
+    read.begin(receiver);
+    try {
+      read.query = QueryString.of(readTarget);
+      if (!api.routing().forwards(read)) {
+        read.answerHere();
+      }
+    } catch (QueryString.Malformed | RuntimeException e) {
+      read.sendError(e);
+    }
+  }
+
+  /// Answers the request on this agent, without forwarding it.
+  public void answerHere() {
+    attempt(call -> call.required().endpoint().answer(call), ApiCall::fail, true);
+  }
+
+  /// Checks the permissions again, for responses that are sent later or stay open.
+  ///
+  /// @param permitted runs if the request is still permitted
+  /// @param denied receives the error otherwise
+  public void authorizeAgain(Runnable permitted, Consumer<ApiException> denied) {
+    attempt(_ -> permitted.run(), (_, reason) -> denied.accept(reason), true);
+  }
+
+  /// @param mayRefresh whether to ask the leader or a server about the token if what is known here
+  ///   does not permit the request
+  private void attempt(
+      Consumer<ApiCall> action, BiConsumer<ApiCall, ApiException> denied, boolean mayRefresh) {
+    try {
+      authorize();
+      action.accept(this);
+    } catch (RequestRouting.RemoteDatacenterException e) {
+      api.routing().forwardTo(this, e);
+    } catch (ApiException e) {
+
+      Optional<CompletableFuture<Void>> refreshed =
+          mayRefresh && api.access().isEnabled() && api.routing().needsTokenRefresh(this, e)
+              ? api.access().refresh(effectiveToken())
+              : Optional.empty();
+      if (refreshed.isEmpty()) {
+        if (PermissionDeniedException.isDenial(e)) {
+          audit().denied();
+        }
+        denied.accept(this, e);
+      } else {
+        audit().retried();
+        follow(refreshed.get().handle((_, _) -> true), _ -> attempt(action, denied, false));
+      }
+    }
+  }
+
+  /// Authenticates the caller with the latest state, and applies the route's [Guard].
+  ///
+  /// @throws ApiException if the token does not exist or does not permit the request
+  public void authorize() {
+    Guard guard = guard();
+    if (!api.access().isEnabled()) {
+      caller = Caller.unrestricted(audit());
+    } else if (guard.kind() == Guard.Kind.OPEN) {
+      caller = Caller.unauthenticated(audit());
+    } else {
+      caller = api.access().authenticate(effectiveToken(), audit());
+      RequestBudget.authorize(this, caller);
+      caller.require(guard.permission().apply(this));
+    }
+  }
+
+  /// The caller as of the last [#authorize].
+  public Caller caller() {
+    if (caller == null) {
+      throw new IllegalStateException("the request is not authenticated yet");
+    }
+    return caller;
+  }
+
+  /// Whether [#caller] has the permissions of a token, which may change.
+  public boolean isAuthenticated() {
+    return caller != null && api.access().isEnabled() && guard().kind() != Guard.Kind.OPEN;
+  }
+
+  /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
+  public boolean hasToken() {
+    return isAuthenticated() && !effectiveToken().isEmpty();
+  }
+
+  /// Runs an operation on this server, and passes its result to `then` on the event loop.
+  public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
+    api.routing().require(this);
+    follow(api.operations().run(caller(), action), then);
+  }
+
+  /// Runs an operation on this server, and responds with its result.
+  public <R> void respond(Action<R> action, JsonType<R> type) {
+    run(action, result -> json(json -> type.write(json, result)));
+  }
+
+  private Route.Method required() {
+    if (method == null) {
+      throw new IllegalStateException("the route does not have this method");
+    }
+    return method;
+  }
+
+  public Guard guard() {
+    return required().guard();
+  }
+
+  /// The decoded path.
+  public String path() {
+    return path.text();
+  }
+
+  /// Which agent may answer this method.
+  public Route.Scope scope() {
+    return required().scope();
+  }
+
+  public static ApiException badRequest(String message) {
+    return new ApiException(ErrorKind.BAD_REQUEST, message);
+  }
+
+  public Exchange exchange() {
+    if (exchange == null) {
+      throw new IllegalStateException("the request has not arrived yet");
+    }
+    return exchange;
+  }
+
+  /// The reads of a stream belong to the event of its request.
+  private AuditTrail audit() {
+    if (streamRequest != null) {
+      return streamRequest.audit();
+    }
+    return exchange instanceof AuditTrail audited ? audited : AuditTrail.NONE;
+  }
+
+  /// Whether the request's method is one that changes something.
+  public boolean isWrite() {
+    return switch (methodName) {
+      case "PUT", "POST", "DELETE", "PATCH" -> true;
+      default -> false;
+    };
+  }
+
+  public Api api() {
+    return api;
+  }
+
+  public String methodName() {
+    return methodName;
+  }
+
+  /// Path and query as the client sent them.
+  public String target() {
+    return target;
+  }
+
+  /// Addresses the request to another datacenter. The first `dc` parameter takes precedence.
+  void redirectTo(String datacenter) {
+    int question = target.indexOf('?');
+    target =
+        question < 0
+            ? target + "?dc=" + datacenter
+            : target.substring(0, question)
+                + "?dc="
+                + datacenter
+                + "&"
+                + target.substring(question + 1);
+  }
+
+  /// The agent and client that the request came from, if another agent forwarded it.
+  public Optional<RequestOrigin> origin() {
+    return Optional.ofNullable(origin);
+  }
+
+  /// The client's IP address, also for a forwarded request; empty on a Unix socket.
+  public String clientIp() {
+    if (origin != null) {
+      return origin.client();
+    }
+    return exchange().client() instanceof InetSocketAddress address
+        ? AddressFormat.ip(address.getAddress())
+        : "";
+  }
+
+  /// `System.nanoTime()` when the request arrived.
+  public long startNanos() {
+    return startNanos;
+  }
+
+  /// The name of the agent that the client is connected to.
+  public String nodeName() {
+    return origin == null ? api.config().nodeName() : origin.node();
+  }
+
+  /// The datacenter of the agent that the client is connected to.
+  public String agentDatacenter() {
+    return origin == null ? api.config().datacenter() : origin.datacenter();
+  }
+
+  /// The response settings of the agent that the client is connected to.
+  public ResponseSettings settings() {
+    if (streamRequest != null) {
+      return streamRequest.settings().compact();
+    }
+    return origin == null ? api.config().answers() : origin.settings();
+  }
+
+  public Route route() {
+    return route;
+  }
+
+  /// Whether the route supports the request's method.
+  public boolean hasMethod() {
+    return method != null;
+  }
+
+  public QueryString query() {
+    return query;
+  }
+
+  /// The parameters without effect, which the response names in a header.
+  public List<String> ignoredParameters() {
+    return ignoredParameters;
+  }
+
+  public void ignoreParameter(String name) {
+    ignoredParameters = Stream.concat(ignoredParameters.stream(), Stream.of(name)).toList();
+  }
+
+  /// The path after that of the route, as bytes.
+  public Bytes rest() {
+    return path.bytesFrom(route.path().length());
+  }
+
+  /// The path after that of the route, decoded as UTF-8.
+  public String restText() {
+    return path.textFrom(route.path().length());
+  }
+
+  /// A header's value; empty if it is missing.
+  public String header(CharSequence name) {
+    return headers.get(name, "");
+  }
+
+  /// The token that the request is authorized with: the caller's, or else the default token of the
+  /// agent that the client is connected to.
+  public String effectiveToken() {
+    String sent = token();
+    return sent.isEmpty() && origin == null ? api.access().defaultToken() : sent;
+  }
+
+  /// The caller's token: `?token`, then `X-Consul-Token`, then a bearer token; empty if there is
+  /// none.
+  public String token() {
+    String given = query.first("token");
+    return given.isEmpty() ? Headers.token(headers) : given;
+  }
+
+  /// Reads a value from the body of a request.
+  public interface BodyReader<T> {
+    T read(byte[] body) throws JsonDecodeException;
+  }
+
+  /// Reads the [#body()]; a malformed one is a bad request.
+  public <T> T decode(BodyReader<T> reader) {
+    return decode("Request decode failed: ", reader);
+  }
+
+  /// @param errorPrefix the beginning of the error about a malformed body
+  public <T> T decode(String errorPrefix, BodyReader<T> reader) {
+    try {
+      return reader.read(body());
+    } catch (JsonDecodeException e) {
+      throw badRequest(errorPrefix + e.getMessage());
+    }
+  }
+
+  /// The request's body, to be parsed. The memory for that is reserved until the response is sent.
+  ///
+  /// @throws ApiException as [#rawBody()], or if the body exceeds the [RequestBudget]
+  public byte[] body() {
+    return body("");
+  }
+
+  /// As [#body()], for a route whose limit is the setting `limitName`.
+  public byte[] body(String limitName) {
+    return RequestBudget.body(this, limitName);
+  }
+
+  /// The request's body, to be stored as it is.
+  ///
+  /// @throws ApiException if the body is longer than the route's limit, or was discarded
+  public byte[] rawBody() {
+    return rawBody("");
+  }
+
+  /// As [#rawBody()], for a route whose limit is the setting `limitName`.
+  public byte[] rawBody(String limitName) {
+    return RequestBudget.rawBody(this, limitName);
+  }
+
+  /// Whether JSON responses are indented.
+  public boolean pretty() {
+    return settings().pretty() || (!query.isEmpty() && query.has("pretty"));
+  }
+
+  /// A response with the headers that all endpoints share.
+  public Response reply(int status) {
+    return api.reply(status, settings()).reportsWrite(isWrite());
+  }
+
+  public void send(Response reply) {
+    if (!ignoredParameters.isEmpty()) {
+      reply.header(Headers.IGNORED_PARAMETERS, String.join(", ", ignoredParameters));
+    }
+    exchange().send(reply.reportsWrite(isWrite()));
+    if (method != null && origin == null && streamRequest == null) {
+      method.recorder().record(System.nanoTime() - startNanos, reply.status());
+    }
+  }
+
+  /// Responds with status 200 and a JSON value. A long one is written again, on another thread.
+  public void json(Json.Content content) {
+    json(reply(200), content);
+  }
+
+  public void json(Response reply, Json.Content content) {
+    json(reply, 256, content);
+  }
+
+  public void json(Response reply, long expectedBytes, Json.Content content) {
+    boolean pretty = pretty();
+    reply.headerLines(Headers.JSON);
+    send(
+        reply.body(exchange().allocator(), expectedBytes, out -> Json.write(out, pretty, content)));
+  }
+
+  /// Responds with status 200 and no body.
+  public void ok() {
+    send(reply(200));
+  }
+
+  /// Sends an error response. If there is no leader, the request is retried first, until
+  /// `rpc_hold_timeout`.
+  public void fail(Throwable problem) {
+    ApiException error = ApiErrors.asApi(problem);
+    boolean leaderless = method != null && error.kind() == ErrorKind.NO_LEADER;
+    if (!leaderless || !(exchange().returnForRetry() || api.routing().scheduleRetry(this, error))) {
+      sendError(error);
+    }
+  }
+
+  /// Sends an error response, without a retry.
+  public void sendError(Throwable problem) {
+    send(api.failure(route, methodName, settings(), problem));
+  }
+
+  /// Calls `then` with the future's value, on this request's event loop. A failed future results in
+  /// an error response.
+  public <T extends @Nullable Object> void follow(CompletableFuture<T> future, Consumer<T> then) {
+    if (future.isDone()) {
+      finish(future, then);
+    } else {
+      var _ =
+          future.whenComplete(
+              (value, failure) -> exchange().loop().execute(() -> finish(future, then)));
+    }
+  }
+
+  private <T extends @Nullable Object> void finish(CompletableFuture<T> future, Consumer<T> then) {
+    try {
+      then.accept(future.join());
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package org.consulkv.http.route;
+
+import java.util.concurrent.CompletionException;
+import org.consulkv.ports.LogException;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Maps exceptions to error responses: a kind, its HTTP status, and a message for the client.
+public final class ApiErrors {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiErrors.class);
+
+  private ApiErrors() {}
+
+  public static ApiException asApi(Throwable problem) {
+    return switch (problem) {
+      case ApiException known -> known;
+      case CompletionException wrapped when wrapped.getCause() != null -> asApi(wrapped.getCause());
+      case LogException log -> new ApiException(kind(log), message(log), log);
+      default -> {
+        LOG.error("HTTP request failed with an unexpected error", problem);
+        yield new ApiException(
+            ErrorKind.INTERNAL, "internal error, see the log of the agent", problem);
+      }
+    };
+  }
+
+  private static ErrorKind kind(LogException problem) {
+    return switch (problem.reason()) {
+      case NO_LEADER -> ErrorKind.NO_LEADER;
+      case STORAGE -> ErrorKind.STORAGE;
+      case OVERLOADED -> ErrorKind.OVERLOADED;
+      case TOO_LARGE -> ErrorKind.TOO_LARGE;
+      case REFUSED -> ErrorKind.REFUSED;
+      case UNKNOWN -> ErrorKind.UNKNOWN_OUTCOME;
+    };
+  }
+
+  private static String message(LogException problem) {
+    return problem.reason() == LogException.Reason.NO_LEADER
+        ? "No cluster leader"
+        : String.valueOf(problem.getMessage());
+  }
+
+  /// The HTTP status of each kind of error.
+  static int status(ErrorKind kind) {
+    return switch (kind) {
+      case BAD_REQUEST -> 400;
+      case FORBIDDEN -> 403;
+      case NOT_FOUND -> 404;
+      case CONFLICT -> 409;
+      case GONE -> 410;
+      case TOO_LARGE -> 413;
+      case TOO_MANY_REQUESTS -> 429;
+      case EXCLUDED -> 501;
+      case OVERLOADED, UNREACHABLE -> 503;
+      case NO_LEADER, STORAGE, UNKNOWN_OUTCOME, REFUSED, INTERNAL -> 500;
+    };
+  }
+}

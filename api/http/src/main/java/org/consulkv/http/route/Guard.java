@@ -1,0 +1,66 @@
+package org.consulkv.http.route;
+
+import java.util.function.Function;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+
+/// How a method of a route is authorized. Every method declares it, also if it needs nothing.
+///
+/// Operations declare their own permission, which the executor enforces. A route needs a
+/// [#permission] only if it runs no operation, or to deny a request before its body is parsed.
+///
+/// @param needs the permission in the words of rules (`operator:read`), for the OpenAPI document;
+///   empty if it depends on the body or on stored data
+/// @param permission is required before the endpoint is called
+public record Guard(Kind kind, String needs, Function<ApiCall, Permission> permission) {
+  /// The treatment of callers without permissions.
+  public enum Kind {
+    /// They are served, whatever token they send.
+    OPEN,
+    /// They are denied, whatever their request is.
+    REQUIRED,
+    /// They get the part of the result that they may read.
+    FILTERED,
+    /// They are denied as soon as the objects of their request are known.
+    ENDPOINT
+  }
+
+  public static final Guard NONE = new Guard(Kind.OPEN, "", _ -> Permission.NONE);
+  public static final Guard FILTERED = new Guard(Kind.FILTERED, "", _ -> Permission.NONE);
+  public static final Guard DECIDED_BY_ENDPOINT =
+      new Guard(Kind.ENDPOINT, "", _ -> Permission.NONE);
+
+  public static final Guard OPERATOR_READ = on(Resource.OPERATOR, Access.READ);
+  public static final Guard OPERATOR_WRITE = on(Resource.OPERATOR, Access.WRITE);
+  public static final Guard ACL_WRITE = on(Resource.ACL, Access.WRITE);
+  public static final Guard AGENT_READ = ofOwnNode(Resource.AGENT, Access.READ);
+  public static final Guard AGENT_WRITE = ofOwnNode(Resource.AGENT, Access.WRITE);
+  public static final Guard NODE_WRITE = ofOwnNode(Resource.NODE, Access.WRITE);
+
+  /// For a route whose operation requires this permission.
+  public static Guard byOperation(String needs) {
+    return new Guard(Kind.REQUIRED, needs, _ -> Permission.NONE);
+  }
+
+  /// Requires a permission that follows from the path and the parameters.
+  public static Guard of(String needs, Function<ApiCall, Permission> permission) {
+    return new Guard(Kind.REQUIRED, needs, permission);
+  }
+
+  /// Requires access to the resource that is named by the rest of the path, if it has names.
+  public static Guard on(Resource resource, Access access) {
+    return on(resource, access, ApiCall::restText);
+  }
+
+  /// Requires access to the resource with a name from the request.
+  public static Guard on(Resource resource, Access access, Function<ApiCall, String> name) {
+    return of(
+        resource.word() + ":" + access.word(),
+        call -> Permission.of(resource, access, name.apply(call)));
+  }
+
+  private static Guard ofOwnNode(Resource resource, Access access) {
+    return on(resource, access, call -> call.api().config().nodeName());
+  }
+}

@@ -1,0 +1,153 @@
+package org.consulkv.http.route;
+
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.node.acl.Authenticator;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.format.json.JsonReader;
+
+/// Decides how much input a request may have. A request of more than
+/// [HttpLimits#SMALL_REQUEST_BYTES] or [#SMALL_VALUES] needs [Caller#hasAnyPermission].
+///
+/// Threading: the request's event loop.
+public final class RequestBudget {
+  /// JSON values in the body of a caller without permissions.
+  private static final int SMALL_VALUES = 4096;
+
+  /// The memory of a parsed JSON value and of the object that an endpoint makes of it.
+  private static final int BYTES_PER_VALUE = 256;
+
+  private static final CompletableFuture<Void> GRANTED = CompletableFuture.completedFuture(null);
+
+  private RequestBudget() {}
+
+  public static boolean isLarge(ApiCall call) {
+    return call.target().length() + call.exchange().bodyLength() > HttpLimits.SMALL_REQUEST_BYTES;
+  }
+
+  /// Checks the token of a large request before its body is buffered or forwarded. If this agent
+  /// cannot find out what the token allows, the one that executes the request decides in
+  /// [#authorize].
+  ///
+  /// @return fails with an [ApiException] if the caller is known to have no permission
+  public static CompletableFuture<Void> admitLarge(ApiCall call, Guard guard) {
+    Authenticator access = call.api().access();
+    String secret = call.effectiveToken();
+    if (!access.isEnabled()
+        || guard.kind() == Guard.Kind.OPEN
+        || (!secret.isEmpty() && call.api().routing().leavesDatacenter(call))
+        || isKnownToHavePermission(access, secret)) {
+      return GRANTED;
+    }
+    return access
+        .refresh(secret)
+        .orElse(GRANTED)
+        .handle((_, failure) -> failure == null)
+        .thenCompose(isCurrent ->
+            isCurrent && !access.authenticate(secret, AuditTrail.NONE).hasAnyPermission()
+                ? access.confirm(secret).thenAccept(RequestBudget::refuseIf)
+                : GRANTED);
+  }
+
+  /// Completes with whether the caller has any permission, and never fails. Asks a server about a
+  /// token that is not known here: a request that is forwarded would not do that.
+  public static CompletableFuture<Boolean> hasAnyPermission(ApiCall call) {
+    Authenticator access = call.api().access();
+    if (!access.isEnabled() || call.parseQuery() != null) {
+      return CompletableFuture.completedFuture(!access.isEnabled());
+    }
+    String secret = call.effectiveToken();
+    try {
+      return CompletableFuture.completedFuture(
+          access.authenticate(secret, AuditTrail.NONE).hasAnyPermission());
+    } catch (ApiException _) {
+      return access
+          .refresh(secret)
+          .orElse(GRANTED)
+          .handle((_, _) -> isKnownToHavePermission(access, secret));
+    }
+  }
+
+  /// Completes with whether this agent knows that the caller passes the route's [Guard], and never
+  /// fails.
+  public static CompletableFuture<Boolean> passesGuard(ApiCall call) {
+    Authenticator access = call.api().access();
+    if (!access.isEnabled()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    String secret = call.effectiveToken();
+    Permission needed = call.guard().permission().apply(call);
+    return hasAnyPermission(call)
+        .thenApply(any -> any && access.authenticate(secret, AuditTrail.NONE).has(needed))
+        .exceptionally(_ -> false); // the agent that executes the request reports the error
+  }
+
+  private static boolean isKnownToHavePermission(Authenticator access, String secret) {
+    try {
+      return access.authenticate(secret, AuditTrail.NONE).hasAnyPermission();
+    } catch (ApiException _) {
+      return false; // reported if the token is still unknown after a refresh
+    }
+  }
+
+  /// @throws ApiException if the request is too large for its caller
+  static void authorize(ApiCall call, Caller caller) {
+    refuseIf(isLarge(call) && !caller.hasAnyPermission());
+  }
+
+  private static void refuseIf(boolean exceeded) {
+    if (exceeded) {
+      throw new ApiException(
+          ErrorKind.FORBIDDEN,
+          Denial.PHRASE
+              + ": a request of more than "
+              + HttpLimits.SMALL_REQUEST_BYTES
+              + " bytes or "
+              + SMALL_VALUES
+              + " JSON values needs a token with permissions");
+    }
+  }
+
+  /// As [ApiCall#rawBody(String)]. The name is empty if no setting changes the limit.
+  static byte[] rawBody(ApiCall call, String limitName) {
+    long length = call.exchange().bodyLength();
+    byte[] body = call.exchange().body();
+    if (length > call.bodyLimit() || body.length != length) {
+      throw new ApiException(
+          ErrorKind.TOO_LARGE,
+          "Request body("
+              + length
+              + " bytes) too large, max size: "
+              + call.bodyLimit()
+              + " bytes."
+              + (limitName.isEmpty()
+                  ? ""
+                  : " See https://www.consul.io/docs/agent/options.html#" + limitName + "."));
+    }
+    return body;
+  }
+
+  /// As [ApiCall#body(String)].
+  static byte[] body(ApiCall call, String limitName) {
+    byte[] body = rawBody(call, limitName);
+    int values = JsonReader.countValues(body);
+    if (values > SMALL_VALUES && call.api().access().isEnabled()) {
+      if (!call.isAuthenticated()) {
+        throw new ApiException(
+            ErrorKind.TOO_LARGE, "Request body has more than " + SMALL_VALUES + " JSON values");
+      }
+      refuseIf(!call.caller().hasAnyPermission());
+    }
+    long built = Math.min(values, JsonReader.MAX_VALUES);
+    if (!call.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {
+      throw new ApiException(
+          ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");
+    }
+    return body;
+  }
+}

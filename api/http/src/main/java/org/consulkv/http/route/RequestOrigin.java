@@ -1,0 +1,74 @@
+package org.consulkv.http.route;
+
+import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.ports.rpc.RpcPeer;
+
+/// The agent and client that a forwarded request came from.
+///
+/// @param node the agent that the client is connected to; empty if it is unknown
+/// @param client the client's IP address; empty if it is connected over a Unix socket
+/// @param settings response settings of that agent
+/// @param onlyLeader whether only the leader may answer; other servers reject the request
+/// @param hops how often the request was forwarded
+/// @param datacenter that of the agent
+public record RequestOrigin(
+    String node,
+    String client,
+    ResponseSettings settings,
+    boolean onlyLeader,
+    int hops,
+    String datacenter) {
+  /// From a client agent to a server, to another datacenter and its leader, to the primary
+  /// datacenter and its leader, and one more.
+  private static final int MAX_HOPS = 6;
+
+  /// Limits `hops`, so that the count of another agent cannot overflow.
+  public RequestOrigin {
+    hops = Math.clamp(Integer.toUnsignedLong(hops), 0, Byte.MAX_VALUE);
+  }
+
+  /// The origin of a request that this agent forwards.
+  public static RequestOrigin of(ApiCall call, boolean onlyLeader) {
+    return call.origin()
+        .map(from ->
+            new RequestOrigin(
+                from.node(),
+                from.client(),
+                from.settings(),
+                onlyLeader,
+                from.hops() + 1,
+                from.datacenter()))
+        .orElseGet(() ->
+            new RequestOrigin(
+                call.nodeName(),
+                call.clientIp(),
+                call.settings(),
+                onlyLeader,
+                1,
+                call.agentDatacenter()));
+  }
+
+  /// Replaces the node and datacenter that a caller claims by those that it may act for. Every
+  /// server does so before it uses or forwards an origin, so that of another server is trusted.
+  ///
+  /// A server's name is removed and not refused: a server's request comes back through another
+  /// datacenter if it changes data of the primary one.
+  ///
+  /// @param local the datacenter of this server
+  public RequestOrigin verified(RpcPeer peer, NodeClaims claims, String local) {
+    boolean remote = peer.node().isEmpty() && !datacenter.equals(local);
+    return peer.server() || remote
+        ? this
+        : new RequestOrigin(
+            claims.clientAgent(peer, node), client, settings, onlyLeader, hops, local);
+  }
+
+  /// The same without the client, for a response that several clients share.
+  public RequestOrigin anonymous() {
+    return new RequestOrigin(node, "", settings, onlyLeader, hops, datacenter);
+  }
+
+  public boolean mayBeForwarded() {
+    return hops < MAX_HOPS;
+  }
+}

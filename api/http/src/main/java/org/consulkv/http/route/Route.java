@@ -1,0 +1,232 @@
+package org.consulkv.http.route;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.Metrics.Sample;
+import org.consulkv.node.metrics.SampleMetric;
+import org.jspecify.annotations.Nullable;
+
+/// One path of the API: its methods, which agent may answer each, and the permission that it needs.
+///
+/// Threading: built by one thread, then immutable.
+public final class Route {
+  /// Differences in behaviour between groups of endpoints.
+  public enum Trait {
+    /// GET supports blocking queries, and therefore streams.
+    BLOCKING,
+
+    /// Blocking queries take `?hash` instead of `?index`.
+    BLOCKS_ON_HASH,
+
+    /// Error responses have the headers of a query, with an unknown leader.
+    ERRORS_CARRY_META,
+    /// Requests with a token that does not exist fail with status 500 instead of 403.
+    UNKNOWN_TOKEN_IS_500,
+    /// Responses have the header `X-Consul-Effective-Consistency`.
+    REPORTS_CONSISTENCY,
+    /// Requests with the parameters of Consul Enterprise (namespaces, partitions) are refused.
+    REFUSES_NAMESPACES,
+    /// The response to OPTIONS is an empty JSON object.
+    OPTIONS_RETURNS_JSON,
+    /// The request body of a PUT and the response body of a GET are streamed.
+    STREAMS_BODY,
+    /// The response is about the server that answers, so a sick one does not ask the leader.
+    DESCRIBES_SERVER,
+    /// With `?cached`, client agents cache responses and keep them up to date with blocking
+    /// queries.
+    CACHED_AND_REFRESHED,
+    /// With `?cached`, client agents cache responses, which are used up to the requested age.
+    CACHED
+  }
+
+  /// Which agent may answer a request.
+  public enum Scope {
+    /// Only the agent that received it.
+    AGENT,
+    /// The agent that received it, or any server of another datacenter if the request names one.
+    DATACENTER,
+    /// Any server of the datacenter.
+    SERVER,
+    /// The datacenter's leader.
+    LEADER
+  }
+
+  /// Records an answered request in the metrics.
+  public interface Recorder {
+    void record(long nanos, int status);
+  }
+
+  /// @param bodyLimit largest request body in bytes
+  public record Method(
+      String name, Guard guard, Endpoint endpoint, long bodyLimit, Scope scope, Recorder recorder) {
+    Method measuredBy(Recorder other) {
+      return new Method(name, guard, endpoint, bodyLimit, scope, other);
+    }
+
+    Method answeredBy(Scope other) {
+      return new Method(name, guard, endpoint, bodyLimit, other, recorder);
+    }
+  }
+
+  /// Requests below this path concern the agent that received them.
+  private static final String AGENT_PREFIX = "/v1/agent/";
+
+  /// The exceptions, which only read replicated state.
+  private static final Set<String> REPLICATED =
+      Set.of("/v1/agent/connect/authorize", "/v1/agent/connect/ca/roots");
+
+  private final String path;
+  private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+  private final List<Method> methods = new ArrayList<>();
+  private String allow = "OPTIONS";
+  private @Nullable SampleMetric timer;
+
+  public Route(String path) {
+    this.path = path;
+  }
+
+  /// Adds a method. The header `Allow` lists methods in the order in which they were added.
+  ///
+  /// @param guard what the caller needs
+  public Route on(String method, Guard guard, Endpoint endpoint) {
+    boolean isOpen = guard.kind() == Guard.Kind.OPEN;
+    long bodyLimit = isOpen ? HttpLimits.SMALL_REQUEST_BYTES : HttpLimits.BODY_BYTES;
+    return on(method, guard, endpoint, bodyLimit);
+  }
+
+  /// Adds a method. Any server answers a GET and the leader everything else, unless [#answeredBy]
+  /// changes this.
+  public Route on(String method, Guard guard, Endpoint endpoint, long bodyLimit) {
+    Scope scope =
+        concernsOneAgent() ? Scope.AGENT : method.equals("GET") ? Scope.SERVER : Scope.LEADER;
+    methods.add(new Method(method, guard, endpoint, bodyLimit, scope, (_, _) -> {}));
+    allow += "," + method;
+    return this;
+  }
+
+  /// Adds a GET that supports blocking queries, and therefore streams.
+  public Route onBlockingGet(Guard guard, Endpoint endpoint) {
+    return on("GET", guard, endpoint).with(Trait.BLOCKING);
+  }
+
+  public Route with(Trait... more) {
+    traits.addAll(List.of(more));
+    return this;
+  }
+
+  /// Sets the scope of the methods added so far.
+  public Route answeredBy(Scope scope) {
+    methods.replaceAll(method -> method.answeredBy(scope));
+    return this;
+  }
+
+  /// Records the duration of requests as Consul does: `api.http` with the method and the path as
+  /// labels, such as `v1_kv_` for `/v1/kv/`. Requests to the catalog are also counted.
+  public void measure(Metrics metrics, String node) {
+    String label = path.substring(1).replace('/', '_');
+    methods.replaceAll(method -> {
+      Recorder operation = operationRecorder(metrics, node, method.name());
+      Sample time = metrics.sample(SampleMetric.API_HTTP, method.name(), label);
+      return method.measuredBy((nanos, status) -> {
+        time.record(nanos);
+        if (operation != null) {
+          operation.record(nanos, status);
+        }
+      });
+    });
+  }
+
+  /// Also records the duration of requests under this name.
+  public Route timedAs(SampleMetric metric) {
+    timer = metric;
+    return this;
+  }
+
+  /// Records the metrics that only this route has; null if there are none.
+  private @Nullable Recorder operationRecorder(Metrics metrics, String node, String method) {
+    if (timer != null) {
+      Sample time = metrics.sample(timer);
+      return (nanos, _) -> time.record(nanos);
+    }
+    SampleMetric aclWrite = method.equals("GET") ? null : aclWrite(method.equals("DELETE"));
+    if (aclWrite != null) {
+      return (nanos, status) -> {
+        if (status == 200) {
+          metrics.sample(aclWrite).record(nanos);
+        }
+      };
+    }
+    return CatalogCounters.of(metrics, path, node);
+  }
+
+  /// The name of Consul's timer for ACL writes to this path; null if there is none.
+  private @Nullable SampleMetric aclWrite(boolean deletes) {
+    return switch (path) {
+      case "/v1/acl/token", "/v1/acl/token/" ->
+          deletes ? SampleMetric.ACL_TOKEN_DELETE : SampleMetric.ACL_TOKEN_UPSERT;
+      case "/v1/acl/policy", "/v1/acl/policy/" ->
+          deletes ? SampleMetric.ACL_POLICY_DELETE : SampleMetric.ACL_POLICY_UPSERT;
+      case "/v1/acl/role", "/v1/acl/role/" ->
+          deletes ? SampleMetric.ACL_ROLE_DELETE : SampleMetric.ACL_ROLE_UPSERT;
+      case "/v1/acl/auth-method", "/v1/acl/auth-method/" ->
+          deletes ? SampleMetric.ACL_AUTHMETHOD_DELETE : SampleMetric.ACL_AUTHMETHOD_UPSERT;
+      case "/v1/acl/binding-rule", "/v1/acl/binding-rule/" ->
+          deletes ? SampleMetric.ACL_BINDINGRULE_DELETE : SampleMetric.ACL_BINDINGRULE_UPSERT;
+      case "/v1/acl/login" -> SampleMetric.ACL_LOGIN;
+      case "/v1/acl/logout" -> SampleMetric.ACL_LOGOUT;
+      default -> null;
+    };
+  }
+
+  /// The path; if it ends with a slash, a prefix.
+  public String path() {
+    return path;
+  }
+
+  public boolean has(Trait trait) {
+    return traits.contains(trait);
+  }
+
+  /// Whether requests concern the agent that received them from its client. Other agents must not
+  /// forward them: an HTTP API that listens on loopback only would be open to the network.
+  public boolean concernsOneAgent() {
+    return path.startsWith(AGENT_PREFIX) && !REPLICATED.contains(path);
+  }
+
+  /// The value of the header `Allow`.
+  public String allow() {
+    return allow;
+  }
+
+  /// The value of the header `Allow` in a response with status 405. Consul omits OPTIONS there for
+  /// prepared queries.
+  public String allowWhenRefused() {
+    return has(Trait.OPTIONS_RETURNS_JSON) ? allow.substring("OPTIONS,".length()) : allow;
+  }
+
+  public List<Method> methods() {
+    return List.copyOf(methods);
+  }
+
+  public @Nullable Method method(String name) {
+    for (int i = 0; i < methods.size(); i++) {
+      if (methods.get(i).name().equals(name)) {
+        return methods.get(i);
+      }
+    }
+    return null;
+  }
+
+  /// Answers one method of one route, now or later.
+  @FunctionalInterface
+  public interface Endpoint {
+    /// Called on the connection's event loop: must not block.
+    ///
+    /// @throws org.consulkv.server.engine.error.ApiException if the request is refused
+    void answer(ApiCall call);
+  }
+}

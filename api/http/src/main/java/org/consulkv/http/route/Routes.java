@@ -1,0 +1,100 @@
+package org.consulkv.http.route;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.consulkv.node.metrics.Metrics;
+import org.jspecify.annotations.Nullable;
+
+/// All routes of the API. A path that ends with a slash matches everything below it; the longest
+/// match wins.
+///
+/// Threading: built by one thread, then immutable.
+public final class Routes {
+  private final Map<String, Route> exact = new HashMap<>();
+  private final List<Route> prefixes = new ArrayList<>();
+  private final List<Suffixed> suffixed = new ArrayList<>();
+
+  /// The route of most requests; looked up first.
+  private @Nullable Route preferred;
+
+  private record Suffixed(String prefix, String suffix, Route route) {
+    boolean fits(String path) {
+      return path.length() > prefix.length() + suffix.length()
+          && path.endsWith(suffix)
+          && path.startsWith(prefix);
+    }
+  }
+
+  /// Returns the route of a path and adds it if it is missing.
+  public Route at(String path) {
+    if (!path.endsWith("/")) {
+      return exact.computeIfAbsent(path, Route::new);
+    }
+    for (Route known : prefixes) {
+      if (known.path().equals(path)) {
+        return known;
+      }
+    }
+    Route route = new Route(path);
+    prefixes.add(route);
+    prefixes.sort((a, b) -> Integer.compare(b.path().length(), a.path().length()));
+    return route;
+  }
+
+  /// Adds a route for one path element between a prefix and a suffix: `/v1/query/` … `/execute`.
+  public Route between(String prefix, String suffix) {
+    Route route = new Route(prefix);
+    suffixed.add(new Suffixed(prefix, suffix, route));
+    return route;
+  }
+
+  /// Adds a route that is looked up before all others. No other route may begin with its path.
+  public Route preferred(String prefix) {
+    Route route = at(prefix);
+    preferred = route;
+    return route;
+  }
+
+  public void measure(Metrics metrics, String node) {
+    all().forEach(route -> route.measure(metrics, node));
+  }
+
+  public Stream<Route> all() {
+    return Stream.of(
+            exact.values().stream(), prefixes.stream(), suffixed.stream().map(Suffixed::route))
+        .flatMap(routes -> routes);
+  }
+
+  public @Nullable Route find(String path) {
+    if (preferred != null && path.startsWith(preferred.path())) {
+      return preferred;
+    }
+    Route route = exact.get(path);
+    if (route != null) {
+      return route;
+    }
+    for (int i = 0; i < suffixed.size(); i++) {
+      if (suffixed.get(i).fits(path)) {
+        return suffixed.get(i).route();
+      }
+    }
+    for (int i = 0; i < prefixes.size(); i++) {
+      if (path.startsWith(prefixes.get(i).path())) {
+        return prefixes.get(i);
+      }
+    }
+    return null;
+  }
+
+  /// Whether the path is a route if a slash is appended.
+  public boolean lacksSlash(String path) {
+    return !path.endsWith("/") && hasPrefix(path + "/");
+  }
+
+  private boolean hasPrefix(String path) {
+    return prefixes.stream().anyMatch(route -> route.path().equals(path));
+  }
+}

@@ -1,6 +1,0 @@
-/// Access control for every front end: callers, permissions, denials, and the compiled rules that
-/// decide.
-@NullMarked
-package org.consulkv.server.access;
-
-import org.jspecify.annotations.NullMarked;

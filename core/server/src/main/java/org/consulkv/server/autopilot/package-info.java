@@ -1,5 +1,0 @@
-/// Autopilot: the health of the servers, and which of them are members of the Raft group.
-@NullMarked
-package org.consulkv.server.autopilot;
-
-import org.jspecify.annotations.NullMarked;

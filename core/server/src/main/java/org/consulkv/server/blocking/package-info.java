@@ -1,5 +1,0 @@
-/// Blocking queries: they wait without a thread until something that they read changes.
-@NullMarked
-package org.consulkv.server.blocking;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Runs operations for front ends that have a token's secret and no HTTP request: the calls between
-/// agents, and the agent's own tasks.
-@NullMarked
-package org.consulkv.server.call;
-
-import org.jspecify.annotations.NullMarked;

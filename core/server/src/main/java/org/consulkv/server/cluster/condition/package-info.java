@@ -1,0 +1,5 @@
+/// The conditions of sick and damaged servers, as operators see them.
+@NullMarked
+package org.consulkv.server.cluster.condition;
+
+import org.jspecify.annotations.NullMarked;

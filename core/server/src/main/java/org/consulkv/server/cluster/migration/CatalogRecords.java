@@ -1,0 +1,73 @@
+package org.consulkv.server.cluster.migration;
+
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.coordinate.Coordinate;
+import org.consulkv.state.coordinate.NodeCoordinate;
+
+/// Converts nodes, services, checks and coordinates.
+final class CatalogRecords {
+  private static final JsonMapping<Node> NODE = CatalogJson.NODE.rename("Meta", "NodeMeta");
+
+  private CatalogRecords() {}
+
+  static Node node(RecordFields in) {
+    return MappedRecords.read(NODE, in, "Node");
+  }
+
+  /// The registration of a node without a service or check.
+  static RecordBuilder write(Node node) {
+    return MappedRecords.write(NODE, node)
+        .with("SkipNodeUpdate", false)
+        .with("Token", "")
+        .withEach(null, "Service", "Check", "Checks");
+  }
+
+  static Service service(String node, RecordFields in) {
+    in.ignore("LocallyRegisteredAsSidecar");
+    return MappedRecords.read(CatalogJson.SERVICE, in, "ID", "Service").toBuilder()
+        .node(node)
+        .build()
+        .withDefaultPort();
+  }
+
+  static RecordBuilder write(Service service) {
+    return MappedRecords.write(CatalogJson.SERVICE, service)
+        .with("LocallyRegisteredAsSidecar", false)
+        .with(
+            "Connect",
+            MappedRecords.write(CatalogJson.CONNECT, service).with("SidecarService", null));
+  }
+
+  static Check check(RecordFields in) {
+    return MappedRecords.read(CatalogJson.CHECK, in, "Node", "CheckID");
+  }
+
+  static RecordBuilder write(Check check) {
+    return MappedRecords.write(CatalogJson.CHECK, check);
+  }
+
+  static NodeCoordinate coordinate(RecordFields in, long index) {
+    RecordFields at = in.object("Coord");
+    return new NodeCoordinate(
+        in.requiredText("Node"),
+        in.text("Segment"),
+        new Coordinate(at.reals("Vec"), at.real("Error"), at.real("Adjustment"), at.real("Height")),
+        index);
+  }
+
+  static RecordBuilder write(NodeCoordinate row) {
+    Coordinate at = row.coordinate();
+    return RecordBuilder.of("Node", row.node())
+        .with("Segment", row.segment())
+        .with(
+            "Coord",
+            RecordBuilder.of("Vec", at.vector())
+                .with("Error", at.error())
+                .with("Adjustment", at.adjustment())
+                .with("Height", at.height()));
+  }
+}

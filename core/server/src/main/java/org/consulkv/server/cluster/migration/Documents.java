@@ -1,0 +1,123 @@
+package org.consulkv.server.cluster.migration;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.consulkv.hcl.JsonSyntaxParser;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.msgpack.MsgMap;
+import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.configentry.ConfigValue.Absent;
+import org.consulkv.state.configentry.ConfigValue.Fields;
+import org.consulkv.state.configentry.ConfigValue.Flag;
+import org.consulkv.state.configentry.ConfigValue.Items;
+import org.consulkv.state.configentry.ConfigValue.Numeric;
+import org.consulkv.state.configentry.ConfigValue.Text;
+import org.jspecify.annotations.Nullable;
+
+/// Converts values with any content between MessagePack, [ConfigValue] and the JSON texts in the
+/// settings of proxies.
+final class Documents {
+  private static final JsonFactory JSON = JsonSyntaxParser.newFactory();
+
+  private Documents() {}
+
+  /// Converts a MessagePack value. Names are sorted, as in Consul's answers.
+  static ConfigValue of(@Nullable Object value) {
+    return switch (value) {
+      case Bytes text -> new Text(text.toUtf8());
+      case Boolean flag -> new Flag(flag);
+      // Consul stores weights as float32: 33.3 must not become 33.29999923706055.
+      case Double number when number % 1 != 0 && number.floatValue() == number ->
+          new Numeric(Double.parseDouble(Float.toString(number.floatValue())));
+      case Number number -> new Numeric(number.doubleValue());
+      case List<?> list -> new Items(list.stream().map(Documents::of).toList());
+      case MsgMap map -> {
+        Map<String, ConfigValue> fields = new TreeMap<>();
+        map.entries().forEach((name, entry) -> fields.put(name, of(entry)));
+        yield new Fields(fields);
+      }
+      case null, default -> new Absent();
+    };
+  }
+
+  /// @return empty if there are no fields
+  static String toJson(Fields fields) {
+    if (fields.fields().isEmpty()) {
+      return "";
+    }
+    var text = new StringWriter();
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      write(json, fields);
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to write JSON to memory", e);
+    }
+    return text.toString();
+  }
+
+  private static void write(JsonGenerator json, ConfigValue value) throws IOException {
+    switch (value) {
+      case Absent _ -> json.writeNull();
+      case Text text -> json.writeString(text.text());
+      case Flag flag -> json.writeBoolean(flag.flag());
+      case Numeric(double number) when number == (long) number -> json.writeNumber((long) number);
+      case Numeric(double number) -> json.writeNumber(number);
+      case Items list -> {
+        json.writeStartArray();
+        for (ConfigValue item : list.items()) {
+          write(json, item);
+        }
+        json.writeEndArray();
+      }
+      case Fields map -> {
+        json.writeStartObject();
+        for (Map.Entry<String, ConfigValue> field : map.fields().entrySet()) {
+          json.writeFieldName(field.getKey());
+          write(json, field.getValue());
+        }
+        json.writeEndObject();
+      }
+    }
+  }
+
+  /// @return null for an empty text
+  static @Nullable Fields fromJson(String text) {
+    try (JsonParser json = JSON.createParser(text)) {
+      return json.nextToken() != null && read(json) instanceof Fields fields ? fields : null;
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to read the stored settings of a proxy", e);
+    }
+  }
+
+  private static ConfigValue read(JsonParser json) throws IOException {
+    return switch (json.currentToken()) {
+      case VALUE_STRING -> new Text(json.getText());
+      case VALUE_TRUE, VALUE_FALSE -> new Flag(json.getBooleanValue());
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Numeric(json.getDoubleValue());
+      case START_ARRAY -> {
+        List<ConfigValue> items = new ArrayList<>();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+          items.add(read(json));
+        }
+        yield new Items(items);
+      }
+      case START_OBJECT -> {
+        Map<String, ConfigValue> fields = new TreeMap<>();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+          json.nextToken();
+          fields.put(name, read(json));
+        }
+        yield new Fields(fields);
+      }
+      default -> new Absent();
+    };
+  }
+}

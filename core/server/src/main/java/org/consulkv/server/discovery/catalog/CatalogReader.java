@@ -1,0 +1,131 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.ConfigTable;
+import org.consulkv.state.configentry.GatewayQueries;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+
+/// The catalog as the caller of a [CatalogLookup] sees it: rows that it may not read do not exist.
+/// Records the index of the rows that were read.
+///
+/// Threading: confined to one lookup.
+public final class CatalogReader {
+  /// Aliases can lead to services whose instances are aliases again, which multiplies.
+  private static final int MAX_ROWS_FOR_ALIASES = 50_000;
+
+  private final Snapshot snapshot;
+  private final WatchSet watches;
+  private final Authorizer caller;
+  private long index = 1;
+  private long rows;
+
+  CatalogReader(Snapshot snapshot, WatchSet watches, Authorizer caller) {
+    this.caller = caller;
+    this.snapshot = snapshot;
+    this.watches = watches;
+  }
+
+  /// The index of the last change of anything that was read so far.
+  long index() {
+    return index;
+  }
+
+  /// Counts instances that the lookup got in another way towards [#mayFollowAlias].
+  public void count(List<Health> instances) {
+    rows += instances.size();
+  }
+
+  /// Counts one more alias, and returns whether it may still be resolved.
+  public boolean mayFollowAlias() {
+    return ++rows <= MAX_ROWS_FOR_ALIASES;
+  }
+
+  /// Whether the caller sees all nodes, whichever exist.
+  public boolean seesAllNodes() {
+    return caller.allows(Resource.NODE, Access.READ);
+  }
+
+  /// Whether the caller sees all instances of all services, whichever exist.
+  public boolean seesAllInstances() {
+    return readsAll(caller);
+  }
+
+  /// The node with this name or id.
+  public Optional<Node> node(String name) {
+    Optional<Node> node = snapshot.first(CatalogTables.NODE_NAME, name, watches);
+    seen(node.map(Node::modifyIndex).orElseGet(() -> snapshot.lastIndex(CatalogTables.NODES)));
+    return node.or(() -> CatalogQueries.nodeById(snapshot, watches, name))
+        .filter(found -> CatalogPermissions.mayRead(caller, found));
+  }
+
+  /// The first node by name whose address matches. A blocking query does not watch it.
+  public Optional<Node> nodeAt(Predicate<String> address) {
+    return first(
+        snapshot.everything(CatalogTables.NODE_NAME, WatchSet.NONE),
+        node -> address.test(node.address()) && CatalogPermissions.mayRead(caller, node));
+  }
+
+  /// As [#nodeAt], for services that have an address of their own.
+  public Optional<Service> serviceAt(Predicate<String> address) {
+    return first(
+        snapshot.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE),
+        service -> address.test(service.address()) && CatalogPermissions.mayRead(caller, service));
+  }
+
+  private static <T> Optional<T> first(TreeScan<T> rows, Predicate<T> wanted) {
+    T row = rows.next();
+    while (row != null && !wanted.test(row)) {
+      row = rows.next();
+    }
+    return Optional.ofNullable(row);
+  }
+
+  public List<Health> health(String service) {
+    return readable(CatalogQueries.health(snapshot, watches, service));
+  }
+
+  public List<Health> connectHealth(String service) {
+    List<Health> proxies = readable(GatewayQueries.meshHealth(snapshot, watches, service));
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : List.of();
+  }
+
+  /// The instances of the ingress gateways in front of a service.
+  public List<Health> ingressHealth(String service) {
+    seen(snapshot.lastIndex(ConfigTable.TABLE));
+    List<Health> gateways = readable(GatewayQueries.ingressHealth(snapshot, watches, service));
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? gateways : List.of();
+  }
+
+  private List<Health> readable(Indexed<List<Health>> found) {
+    seen(found.index());
+    count(found.value());
+    if (readsAll(caller)) {
+      return found.value();
+    }
+    return found.value().stream()
+        .filter(instance -> CatalogPermissions.mayRead(caller, instance))
+        .toList();
+  }
+
+  static boolean readsAll(Authorizer caller) {
+    return caller.allows(Resource.NODE, Access.READ)
+        && caller.allows(Resource.SERVICE, Access.READ);
+  }
+
+  private void seen(long later) {
+    index = Math.max(index, later);
+  }
+}

@@ -1,0 +1,226 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.format.filter.Filter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogQueries.Instance;
+import org.consulkv.state.catalog.CatalogQueries.NodeServices;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.GatewayQueries;
+import org.consulkv.state.configentry.GatewayService;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that read nodes and services. [HealthReads] has those that include checks.
+public final class CatalogReads {
+  private CatalogReads() {}
+
+  /// A node, by its name or id, with the selected services.
+  public record OneNode(String name, Filter<Service> selection, WanAddresses addresses)
+      implements CatalogRead<Optional<NodeServices>> {
+    @Override
+    public Indexed<Optional<NodeServices>> evaluate(ReadContext context) {
+      return CatalogQueries.nodeByNameOrId(context.snapshot(), context.watches(), name)
+          .map(found ->
+              found
+                  .map(all -> new NodeServices(all.node(), selection.of(all.services())))
+                  .map(addresses::services));
+    }
+
+    @Override
+    public ResultFilter<Optional<NodeServices>> filter() {
+      return ReadableResults.NODE;
+    }
+  }
+
+  public record Nodes(ListOptions<Node> options, WanAddresses addresses)
+      implements CatalogRead<List<Node>> {
+    @Override
+    public Indexed<List<Node>> evaluate(ReadContext context) {
+      return CatalogQueries.nodes(context.snapshot(), context.watches())
+          .map(all -> addresses.nodes(options.of(context.snapshot(), all, node -> node)));
+    }
+
+    @Override
+    public ResultFilter<List<Node>> filter() {
+      return ReadableResults.NODES;
+    }
+
+    @Override
+    public @Nullable Object version(Snapshot snapshot) {
+      return options.isInNaturalOrder() ? snapshot.version(CatalogTables.NODES) : null;
+    }
+  }
+
+  /// The names of all services, each with the tags of its instances.
+  public record Services() implements CatalogRead<Map<String, SortedSet<String>>> {
+    @Override
+    public Indexed<Map<String, SortedSet<String>>> evaluate(ReadContext context) {
+      return CatalogQueries.services(context.snapshot(), context.watches());
+    }
+
+    @Override
+    public ResultFilter<Map<String, SortedSet<String>>> filter() {
+      return ReadableResults.SERVICES;
+    }
+
+    @Override
+    public Object version(Snapshot snapshot) {
+      return snapshot.version(CatalogTables.SERVICES);
+    }
+  }
+
+  /// The services that have a selected instance, with the tags of those instances. The result does
+  /// not name the nodes, so a caller could guess what it may not read. Of an instance on a hidden
+  /// node, the selection therefore sees only the name and the tags.
+  ///
+  /// @param meta key-value pairs that the node must have
+  public record SelectedServices(Map<String, String> meta, Filter<Instance> selection)
+      implements CatalogRead<Map<String, SortedSet<String>>> {
+    private static final Node HIDDEN = new Node("", "", "", "", null, null, 0, 0);
+
+    @Override
+    public Indexed<Map<String, SortedSet<String>>> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      WatchSet watches = context.watches();
+      Authorizer caller = context.authorizer();
+      Indexed<List<Node>> nodes = CatalogQueries.nodes(snapshot, watches);
+      long index = Math.max(CatalogQueries.services(snapshot, watches).index(), nodes.index());
+      List<Instance> visible = new ArrayList<>();
+      for (Node node : nodes.value()) {
+        boolean readable = CatalogPermissions.mayRead(caller, node);
+        if (ListOptions.hasAll(readable ? node : HIDDEN, meta)) {
+          CatalogQueries.node(snapshot, WatchSet.NONE, node.name()).value().stream()
+              .flatMap(found -> found.services().stream())
+              .filter(service -> CatalogPermissions.mayRead(caller, service))
+              .map(service -> readable ? new Instance(node, service) : onHiddenNode(service))
+              .forEach(visible::add);
+        }
+      }
+      Map<String, SortedSet<String>> services = new TreeMap<>();
+      selection.of(visible).forEach(instance -> add(services, instance.service()));
+      return new Indexed<>(index, services);
+    }
+
+    private static Instance onHiddenNode(Service service) {
+      return new Instance(
+          HIDDEN, Service.of("", "", service.name(), 0).toBuilder().tags(service.tags()).build());
+    }
+
+    @Override
+    public ResultFilter<Map<String, SortedSet<String>>> filter() {
+      return ReadableResults.whileReading();
+    }
+
+    private static void add(Map<String, SortedSet<String>> services, Service service) {
+      SortedSet<String> tags = services.computeIfAbsent(service.name(), name -> new TreeSet<>());
+      if (service.tags() != null) {
+        tags.addAll(service.tags());
+      }
+    }
+  }
+
+  /// The instances of a service that have all of the tags.
+  ///
+  /// @param connect whether to return the instances that the service mesh uses to reach the service
+  public record Instances(
+      String service,
+      boolean connect,
+      List<String> tags,
+      ListOptions<Instance> options,
+      WanAddresses addresses)
+      implements CatalogRead<List<Instance>> {
+    @Override
+    public Indexed<List<Instance>> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      Indexed<List<Instance>> found =
+          connect
+              ? GatewayQueries.meshNodes(snapshot, context.watches(), service)
+              : CatalogQueries.serviceNodes(snapshot, context.watches(), service);
+      List<Instance> tagged = tagged(snapshot, found.value(), Instance::service, tags);
+      return new Indexed<>(
+          found.index(), addresses.instances(options.of(snapshot, tagged, Instance::node)));
+    }
+
+    @Override
+    public ResultFilter<List<Instance>> filter() {
+      return connect
+          ? ReadableResults.proxiesOf(service, ReadableResults.INSTANCES)
+          : ReadableResults.INSTANCES;
+    }
+
+    @Override
+    public @Nullable Object version(Snapshot snapshot) {
+      return options.isInNaturalOrder() && !connect
+          ? CatalogQueries.serviceVersion(snapshot, service)
+          : null;
+    }
+  }
+
+  /// Whether a service has an instance, with the index of its instances. It serves metrics and the
+  /// headers of errors. The value is not filtered, so it must not be sent to the caller.
+  public record Exists(String service) implements CatalogRead<Boolean> {
+    @Override
+    public Indexed<Boolean> evaluate(ReadContext context) {
+      return CatalogQueries.serviceExists(context.snapshot(), context.watches(), service);
+    }
+
+    @Override
+    public ResultFilter<Boolean> filter() {
+      return ResultFilter.none();
+    }
+  }
+
+  /// The services behind a gateway; empty if it has no configuration entry.
+  public record GatewayServices(String gateway) implements Read<Optional<List<GatewayService>>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Resource.SERVICE, Access.READ, gateway);
+    }
+
+    @Override
+    public Indexed<Optional<List<GatewayService>>> evaluate(ReadContext context) {
+      return GatewayQueries.services(context.snapshot(), context.watches(), gateway);
+    }
+
+    @Override
+    public ResultFilter<Optional<List<GatewayService>>> filter() {
+      return ReadableResults.GATEWAY_SERVICES;
+    }
+  }
+
+  /// The elements whose service has all of the tags; their case is ignored.
+  static <T> List<T> tagged(
+      Snapshot snapshot, List<T> all, Function<T, Service> serviceOf, List<String> tags) {
+    if (tags.isEmpty()) {
+      return all;
+    }
+    snapshot.visit((long) tags.size() * all.size());
+    return all.stream().filter(each -> hasTags(serviceOf.apply(each), tags)).toList();
+  }
+
+  private static boolean hasTags(Service service, List<String> tags) {
+    List<String> own = service.tags() == null ? List.of() : service.tags();
+    return tags.stream().allMatch(tag -> own.stream().anyMatch(it -> FoldedName.same(tag, it)));
+  }
+}

@@ -1,0 +1,87 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.state.Command;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogCommand.Deregister;
+import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.store.Store;
+
+/// The only way for clients and agents to register and deregister.
+public final class CatalogWrites {
+  private CatalogWrites() {}
+
+  static void requireApplied(Outcome outcome) {
+    if (outcome instanceof Outcome.Failed failed) {
+      throw new ApiException(ErrorKind.REFUSED, failed.message());
+    }
+  }
+
+  /// Makes a change, all or nothing.
+  ///
+  /// @param automatic whether an agent repeats the change if it is lost, as anti-entropy does; see
+  ///   [CommandProposer#automatic]
+  public record Change(CatalogCommand request, boolean automatic) implements Action<Void> {
+    @Override
+    public void validate() {
+      if (request instanceof Register register) {
+        RegistrationValidator.requireBounded(register);
+      }
+    }
+
+    /// The permission depends on the owners of the entries, so each attempt checks it.
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public List<String> resources() {
+      return CatalogResources.of(request);
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      return run(context, context.component(Store.class)::snapshot);
+    }
+
+    CompletableFuture<Void> run(Context context, Supplier<Snapshot> state) {
+      return CommandProposer.untilOwnersHold(() -> propose(context, state.get()))
+          .thenAccept(CatalogWrites::requireApplied);
+    }
+
+    private CompletableFuture<Outcome> propose(Context context, Snapshot state) {
+      Caller caller = context.caller();
+      var access = new CatalogWriteAccess(caller.authorizer(), state);
+      Command command =
+          switch (request) {
+            case Register register -> {
+              boolean keepsNode = access.keepsNode(register);
+              caller.require(access.toRegister(register, keepsNode));
+              yield RegistrationValidator.checked(
+                  keepsNode
+                      ? new Register(register.node(), true, register.service(), register.checks())
+                      : register);
+            }
+            case Deregister deregister -> {
+              caller.require(access.toDeregister(deregister));
+              yield RegistrationValidator.checked(deregister);
+            }
+          };
+      CommandProposer writes = context.component(CommandProposer.class);
+      return (automatic ? writes.automatic() : writes)
+          .propose(command, CommandProposer.NO_AUTHOR, access.owners());
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.configentry.GatewayQueries;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// The operations that read checks, and instances with their checks.
+public final class HealthReads {
+  private HealthReads() {}
+
+  /// Selects checks: those of a node, of a service, or with a status.
+  public sealed interface CheckSelection {
+    Indexed<List<Check>> in(Snapshot snapshot, WatchSet watches);
+
+    record OnNode(String node) implements CheckSelection {
+      @Override
+      public Indexed<List<Check>> in(Snapshot snapshot, WatchSet watches) {
+        return CatalogQueries.nodeChecks(snapshot, watches, node);
+      }
+    }
+
+    record OfService(String service) implements CheckSelection {
+      @Override
+      public Indexed<List<Check>> in(Snapshot snapshot, WatchSet watches) {
+        return CatalogQueries.serviceChecks(snapshot, watches, service);
+      }
+    }
+
+    /// @param state the status; empty for all checks
+    record InState(Optional<String> state) implements CheckSelection {
+      @Override
+      public Indexed<List<Check>> in(Snapshot snapshot, WatchSet watches) {
+        return CatalogQueries.checksInState(snapshot, watches, state);
+      }
+    }
+  }
+
+  public record Checks(CheckSelection selection, ListOptions<Check> options)
+      implements CatalogRead<List<Check>> {
+    @Override
+    public Indexed<List<Check>> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      Indexed<List<Check>> found = selection.in(snapshot, context.watches());
+      long nodes = ListOptions.watchNodeMeta(snapshot, context.watches(), options.nodeMeta());
+      return new Indexed<>(
+          Math.max(found.index(), nodes),
+          options.of(
+              snapshot,
+              found.value(),
+              check -> CatalogQueries.nodeOf(snapshot, check).orElse(null)));
+    }
+
+    @Override
+    public ResultFilter<List<Check>> filter() {
+      return ReadableResults.CHECKS;
+    }
+
+    @Override
+    public @Nullable Object version(Snapshot snapshot) {
+      return options.isInNaturalOrder() && options.nodeMeta().isEmpty()
+          ? snapshot.version(CatalogTables.CHECKS)
+          : null;
+    }
+  }
+
+  /// Which instances a request for a service returns.
+  public enum Target {
+    /// The instances of the service.
+    DIRECT,
+    /// The instances that the service mesh uses to reach it: proxies, services with native support,
+    /// and terminating gateways.
+    CONNECT,
+    /// The instances of the ingress gateways in front of it.
+    INGRESS
+  }
+
+  /// The instances of a service that have all of the tags.
+  public record Instances(
+      String service,
+      Target target,
+      boolean passingOnly,
+      List<String> tags,
+      ListOptions<Health> options,
+      WanAddresses addresses)
+      implements CatalogRead<List<Health>> {
+    @Override
+    public Indexed<List<Health>> evaluate(ReadContext context) {
+      Snapshot snapshot = context.snapshot();
+      WatchSet watches = context.watches();
+      Indexed<List<Health>> found =
+          switch (target) {
+            case DIRECT -> CatalogQueries.health(snapshot, watches, service);
+            case CONNECT -> GatewayQueries.meshHealth(snapshot, watches, service);
+            case INGRESS -> GatewayQueries.ingressHealth(snapshot, watches, service);
+          };
+      List<Health> tagged = CatalogReads.tagged(snapshot, found.value(), Health::service, tags);
+      List<Health> selected = options.of(snapshot, tagged, Health::node);
+      if (passingOnly) {
+        selected =
+            options.isInNaturalOrder() ? passingAsConsul(selected) : passingInOrder(selected);
+      }
+      return new Indexed<>(found.index(), addresses.health(selected));
+    }
+
+    /// Without it, a missing permission would look to a proxy like a service without instances.
+    @Override
+    public Permission permission(Context context) {
+      return target == Target.DIRECT
+          ? Permission.NONE
+          : Permission.of(Resource.SERVICE, Access.READ, service);
+    }
+
+    @Override
+    public ResultFilter<List<Health>> filter() {
+      return ReadableResults.HEALTH;
+    }
+
+    @Override
+    public @Nullable Object version(Snapshot snapshot) {
+      return options.isInNaturalOrder() && target == Target.DIRECT
+          ? CatalogQueries.serviceVersion(snapshot, service)
+          : null;
+    }
+
+    private static List<Health> passingInOrder(List<Health> instances) {
+      return instances.stream().filter(Instances::passes).toList();
+    }
+
+    /// Removes instances that do not pass. As in Consul, the last instance takes the place of a
+    /// removed one, so that clients that use the first instance get the same one.
+    private static List<Health> passingAsConsul(List<Health> instances) {
+      List<Health> selected = new ArrayList<>(instances);
+      for (int i = 0; i < selected.size(); ) {
+        if (passes(selected.get(i))) {
+          i++;
+          continue;
+        }
+        Health last = selected.removeLast();
+        if (i < selected.size()) {
+          selected.set(i, last);
+        }
+      }
+      return selected;
+    }
+
+    private static boolean passes(Health health) {
+      return health.checks().stream().allMatch(check -> check.status().equals(Check.PASSING));
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package org.consulkv.server.discovery.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.Store;
+import org.jspecify.annotations.Nullable;
+
+/// Maintenance mode of any node or instance in the catalog (ADR 0531).
+public final class Maintenance {
+  private static final int MAX_REASON_LENGTH = 4_096;
+
+  private Maintenance() {}
+
+  /// Creates the check that puts a node or a service in maintenance mode.
+  ///
+  /// @param service null for the node
+  public static Check check(String node, @Nullable Service service, String reason) {
+    String notes =
+        !reason.isEmpty()
+            ? reason
+            : "Maintenance mode is enabled for this "
+                + (service == null ? "node" : "service")
+                + ", but no reason was provided. This is a default message.";
+    return new Check(
+        node,
+        service == null ? Check.NODE_MAINTENANCE : Check.SERVICE_MAINTENANCE + service.id(),
+        service == null ? "Node Maintenance Mode" : "Service Maintenance Mode",
+        Check.CRITICAL,
+        notes,
+        "",
+        service == null ? "" : service.id(),
+        service == null ? "" : service.name(),
+        service == null ? null : service.tags(),
+        "maintenance",
+        "",
+        "",
+        0,
+        Check.Definition.NONE,
+        0,
+        0);
+  }
+
+  /// An authorized change for an agent.
+  ///
+  /// @param serviceId empty for the node itself
+  /// @param serviceName the name that was authorized; the agent refuses an instance with another
+  public record Change(
+      String node, String serviceId, String serviceName, boolean enable, String reason) {}
+
+  /// Passes changes to agents.
+  public interface Agents {
+    /// Completes when the node's agent has made and saved the change, or fails with an
+    /// [ApiException]. Does not block.
+    CompletableFuture<Void> send(Change change);
+  }
+
+  /// Begins or ends maintenance: first on the node's agent, if it has one, and then in the catalog.
+  /// The agent writes the catalog too, but the caller must find its change there at once, also if
+  /// the token that registered the service has expired.
+  ///
+  /// @param serviceId empty for the node itself
+  public record Switch(String node, String serviceId, boolean enable, String reason, Agents agents)
+      implements Action<Void> {
+    @Override
+    public void validate() {
+      if (node.isEmpty()) {
+        throw new ApiException(ErrorKind.BAD_REQUEST, "Missing node name");
+      }
+      if (reason.length() > MAX_REASON_LENGTH) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            "The reason may have at most " + MAX_REASON_LENGTH + " characters");
+      }
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    /// Only callers that may write some service learn that an instance does not exist.
+    @Override
+    public Permission permission(Context context) {
+      if (serviceId.isEmpty()) {
+        return Permission.of(Resource.NODE, Access.WRITE, node);
+      }
+      return instance(context.snapshot())
+          .map(service ->
+              Permission.of(Resource.SERVICE, Access.WRITE, service.name()).concealingName())
+          .orElseGet(() -> Permission.any(Resource.SERVICE, Access.WRITE));
+    }
+
+    @Override
+    public List<String> resources() {
+      return serviceId.isEmpty()
+          ? List.of("node:" + node)
+          : List.of("node:" + node, "service:" + serviceId);
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      Snapshot state = context.snapshot();
+      Node row = requireNode(state);
+      Service service =
+          serviceId.isEmpty()
+              ? null
+              : instance(state)
+                  .orElseThrow(() ->
+                      notFound(
+                          "Node "
+                              + Quoting.go(node)
+                              + " has no instance "
+                              + Quoting.go(serviceId)));
+      Check check = check(row.name(), service, reason);
+      if (!CatalogQueries.isAgent(state, row)) {
+        return write(context, check);
+      }
+      return agents
+          .send(new Change(row.name(), check.serviceId(), check.serviceName(), enable, reason))
+          .thenCompose(_ -> write(context, check));
+    }
+
+    /// Keeps the first reason, as agents do.
+    private CompletableFuture<Void> write(Context context, Check check) {
+      Snapshot state = context.component(Store.class).snapshot();
+      if (!enable) {
+        // The owner in the command stands for the permission, also if the check is gone already.
+        return context
+            .propose(
+                new CatalogCommand.Deregister(check.node(), "", check.id(), check.serviceName()))
+            .thenAccept(CatalogWrites::requireApplied);
+      }
+      var id = new NodeScopedId(check.node(), check.id());
+      if (state
+          .first(CatalogTables.CHECK_ID, id, WatchSet.NONE)
+          .filter(known -> known.status().equals(Check.CRITICAL))
+          .isPresent()) {
+        return CompletableFuture.completedFuture(null);
+      }
+      var register =
+          new CatalogCommand.Register(requireNode(state), true, Optional.empty(), List.of(check));
+      return new CatalogWrites.Change(register, false).run(context);
+    }
+
+    private Node requireNode(Snapshot state) {
+      return state
+          .first(CatalogTables.NODE_NAME, node, WatchSet.NONE)
+          .orElseThrow(() -> notFound("Unknown node " + Quoting.go(node)));
+    }
+
+    private Optional<Service> instance(Snapshot state) {
+      return state.first(
+          CatalogTables.SERVICE_ID, new NodeScopedId(node, serviceId), WatchSet.NONE);
+    }
+
+    private static ApiException notFound(String message) {
+      return new ApiException(ErrorKind.NOT_FOUND, message);
+    }
+  }
+
+  /// Gives an agent the change that waits for it, or takes its result.
+  public record Redeem(String node, Supplier<List<Change>> ticket) implements Action<List<Change>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Resource.NODE, Access.WRITE, node);
+    }
+
+    @Override
+    public CompletableFuture<List<Change>> run(Context context) {
+      return CompletableFuture.completedFuture(ticket.get());
+    }
+  }
+}

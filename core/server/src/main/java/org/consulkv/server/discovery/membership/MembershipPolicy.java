@@ -1,0 +1,131 @@
+package org.consulkv.server.discovery.membership;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.server.engine.peer.ClusterMember.Status;
+import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.radix.WatchSet;
+
+/// Decides how the catalog has to change to match the pool:
+///
+/// - The pool decides which members exist. A name belongs to the member that has it.
+/// - A member that is alive has a node with its id, its address and passing health. If the agent
+///   has registered another address since the pool last reported a new one, the agent's address is
+///   kept, because the pool may be behind.
+/// - A member that failed keeps its node, with critical health. It never gets a new one.
+/// - A member that left or was removed has no node; see [DepartedNodes].
+/// - An id belongs to one member. If two members that seem alive have the same id, one of them is
+///   the other's former name. The one whose agent registers itself gets the id.
+///
+/// Threading: confined to its owner.
+final class MembershipPolicy {
+
+  /// How long the pool may take to report a change to this server.
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  private final String self;
+  private final String datacenter;
+
+  private final DepartedNodes departedNodes = new DepartedNodes(GRACE);
+
+  /// The addresses that were last registered for members, by name.
+  private final Map<String, String> addresses = new HashMap<>();
+
+  /// @param self name of this server's node
+  MembershipPolicy(String self, String datacenter) {
+    this.self = self;
+    this.datacenter = datacenter;
+  }
+
+  /// Clears its state, because another server may have been the leader in between.
+  void forget() {
+
+    departedNodes.forget();
+    addresses.clear();
+  }
+
+  /// Whether the result may change soon although neither pool nor catalog do.
+  boolean isWaiting() {
+    return departedNodes.isWaiting();
+  }
+
+  /// Returns the commands that make the catalog match the pool.
+  List<CatalogCommand> changes(StateView view, List<ClusterMember> members, long nowNanos) {
+    Map<String, ClusterMember> byName = byName(members);
+    List<CatalogCommand> changes = new ArrayList<>();
+    Set<String> departed = new HashSet<>();
+    byName.forEach((name, member) -> {
+      if (member.status() == Status.FAILED) {
+        MemberRegistration.row(view, name)
+            .ifPresent(node -> changes.addAll(MemberRegistration.unreachable(view, node)));
+      } else if (isGone(member) && !name.equals(FoldedName.fold(self))) {
+        // This server's own node is removed by the next leader.
+        departed.add(name);
+        changes.addAll(departedNodes.changes(view, member, nowNanos));
+      }
+    });
+    departedNodes.retain(departed);
+    Map<String, String> owners = new HashMap<>();
+    byName.forEach((name, member) -> {
+      if (member.status() == Status.ALIVE && owns(view, member, byName, owners)) {
+        boolean moved = !member.address().equals(addresses.put(name, member.address()));
+        changes.addAll(MemberRegistration.alive(view, member, datacenter, moved));
+      }
+    });
+    addresses.keySet().retainAll(byName.keySet());
+
+    return changes;
+  }
+
+  private static boolean isGone(ClusterMember member) {
+    return member.status() == Status.LEFT || member.status() == Status.REAPED;
+  }
+
+  /// Names that differ only in case are one node. If there are several, the member that is alive
+  /// wins.
+  private static Map<String, ClusterMember> byName(List<ClusterMember> members) {
+    Map<String, ClusterMember> byName = new LinkedHashMap<>();
+    for (ClusterMember member : members) {
+      if (FoldedName.problem("node_name", member.name()).isPresent()) {
+        continue; // our agents do not start with such a name
+      }
+      byName.merge(
+          FoldedName.fold(member.name()),
+          member,
+          (one, other) -> other.status().compareTo(one.status()) < 0 ? other : one);
+    }
+    return byName;
+  }
+
+  /// @param owners names of the members that have each id
+  private static boolean owns(
+      StateView view,
+      ClusterMember member,
+      Map<String, ClusterMember> byName,
+      Map<String, String> owners) {
+    String id = FoldedName.fold(member.id());
+    if (id.isEmpty()) {
+      return true;
+    }
+    String name = FoldedName.fold(member.name());
+    Node holder = view.all(CatalogTables.NODE_ID, id, WatchSet.NONE).next();
+    String owner = holder == null ? name : FoldedName.fold(holder.name());
+    ClusterMember other = byName.get(owner);
+    boolean disputed =
+        other != null
+            && FoldedName.same(other.id(), id)
+            && (other.status() == Status.ALIVE || other.status() == Status.LEAVING);
+    return owners.computeIfAbsent(id, _ -> disputed ? owner : name).equals(name);
+  }
+}

@@ -1,0 +1,112 @@
+package org.consulkv.server.discovery.query;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.state.query.PreparedQuery.Failover;
+import org.consulkv.state.query.PreparedQuery.FailoverTarget;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Executes a prepared query in other datacenters, one after the other, until one has matching
+/// instances. A datacenter that does not answer counts as one without instances.
+///
+/// Threading: one step at a time, on any thread.
+final class DatacenterFailover {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server.prepared_query");
+
+  private final RemoteDatacenters others;
+  private final PreparedQuery query;
+  private final ExecuteOptions options;
+  private final CompletableFuture<QueryResult> result = new CompletableFuture<>();
+  private final Deque<String> left = new ArrayDeque<>();
+  private QueryResult best;
+  private int tried;
+
+  private DatacenterFailover(RemoteDatacenters others, QueryResult here, ExecuteOptions options) {
+    this.others = others;
+    this.query = here.query();
+    this.options = options;
+    best = here;
+  }
+
+  /// Whether the query has failover datacenters.
+  static boolean isWanted(PreparedQuery query) {
+    Failover failover = query.service().failover();
+    return failover.nearestN() > 0 || !named(failover).isEmpty();
+  }
+
+  /// @param here the result in this datacenter, which has no instances
+  static CompletableFuture<QueryResult> from(
+      QueryResult here, RemoteDatacenters others, ExecuteOptions options) {
+    DatacenterFailover failing = new DatacenterFailover(others, here, options);
+    var _ =
+        others
+            .nearestFirst()
+            .whenComplete((known, failure) -> {
+              failing.begin(failure == null ? known : List.of());
+            });
+    return failing.result;
+  }
+
+  private void begin(List<String> known) {
+    Failover failover = query.service().failover();
+    Set<String> wanted = new LinkedHashSet<>();
+    known.stream().limit(Math.max(0, failover.nearestN())).forEach(wanted::add);
+    for (String datacenter : named(failover)) {
+      if (known.contains(datacenter)) {
+        wanted.add(datacenter);
+      } else {
+        LOG.atDebug().addKeyValue("datacenter", datacenter).log("skipping unknown datacenter");
+      }
+    }
+    wanted.remove(best.datacenter());
+    left.addAll(wanted);
+    next();
+  }
+
+  private static List<String> named(Failover failover) {
+    List<FailoverTarget> targets = failover.targets();
+    List<String> named = new ArrayList<>();
+    if (targets != null) {
+      targets.stream()
+          .map(FailoverTarget::datacenter)
+          .filter(datacenter -> !datacenter.isEmpty())
+          .forEach(named::add);
+    }
+    List<String> datacenters = failover.datacenters();
+    if (datacenters != null) {
+      named.addAll(datacenters);
+    }
+    return named;
+  }
+
+  private void next() {
+    String datacenter = left.poll();
+    if (datacenter == null || !best.nodes().isEmpty()) {
+      result.complete(best);
+      return;
+    }
+    tried++;
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> others.execute(datacenter, query, options)),
+        (found, failure) -> {
+          if (failure == null) {
+            best = new QueryResult(query, found, datacenter, tried);
+          } else {
+            LOG.atWarn()
+                .addKeyValue("datacenter", datacenter)
+                .addKeyValue("error", failure.getMessage())
+                .log("failed to execute prepared query in remote datacenter");
+            best = new QueryResult(query, best.nodes(), best.datacenter(), tried);
+          }
+          next();
+        });
+  }
+}

@@ -1,0 +1,264 @@
+package org.consulkv.server.engine.blocking;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
+import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// Evaluates blocking queries, and evaluates them again when something that they read has changed.
+///
+/// Equal queries are coalesced in one [QueryGroup], which registers the watches. A change therefore
+/// costs one evaluation per group and one task per executor, regardless of the number of waiters. A
+/// waiter is an object in a list and needs no thread.
+///
+/// A query that visits many rows pauses after each answer. The changes and the waiters that arrive
+/// meanwhile share the next evaluation, so its cost per second does not grow with either (ADR
+/// 0476).
+///
+/// Threading: thread-safe. The apply thread only starts a task; queries are evaluated on the
+/// executor of one of the waiters, or by the [QueryEvaluator] if they are long.
+public final class BlockingQueries {
+  /// Queries up to this size are limited only by their number, not by their total size.
+  private static final int SHORT_BYTES = 16 * 1024;
+
+  /// The memory of a watch on one part of the state.
+  private static final int WATCH_BYTES = 48;
+
+  /// Queries that visit fewer rows never pause.
+  private static final long LARGE_ROWS = 1024;
+
+  /// About ten times as long as it takes to evaluate and encode a row.
+  private static final long PAUSE_NANOS_PER_ROW = 20_000;
+
+  private static final long MAX_PAUSE_NANOS = 1_000_000_000;
+
+  private final Timers timers;
+  private final QueryEvaluator evaluator;
+  private final Supplier<Snapshot> snapshots;
+  private final Executor fallback;
+  private final int limit;
+  private final long limitBytes;
+  private final AtomicLong queryBytes = new AtomicLong();
+  private final AtomicInteger parked = new AtomicInteger();
+  private final ConcurrentHashMap<BlockingQuery<?>, QueryGroup<?>> groups =
+      new ConcurrentHashMap<>();
+
+  /// @param snapshots provides the latest state
+  /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
+  ///   down
+  /// @param limit maximum number of waiters
+  public BlockingQueries(
+      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit) {
+    this(snapshots, timers, fallback, limit, HeapShare.BLOCKING_QUERIES.bytes());
+  }
+
+  /// @param limitBytes maximum total size of long queries
+  BlockingQueries(
+      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, long limitBytes) {
+    this.timers = timers;
+    this.limitBytes = limitBytes;
+    this.snapshots = snapshots;
+    this.fallback = fallback;
+    this.limit = limit;
+    evaluator = new QueryEvaluator(fallback, limitBytes);
+  }
+
+  public QueryEvaluator evaluator() {
+    return evaluator;
+  }
+
+  /// Like the other overload, for a query that takes little memory.
+  public <R> ParkedQuery ask(BlockingQuery<R> query, long askedIndex, Waiter<R> waiter) {
+    return ask(query, 0, askedIndex, waiter);
+  }
+
+  /// Delivers the result on this thread if it is newer than what the client has seen ([#passes]),
+  /// otherwise as soon as it is. A long query is always answered later, and a large one that has
+  /// just been answered after its pause.
+  ///
+  /// @param bytes memory of the query
+  /// @param askedIndex the index that the client has seen
+  /// @throws ApiException if too many queries are waiting
+  /// @throws RuntimeException if the first evaluation fails
+  public <R> ParkedQuery ask(
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter) {
+    try {
+      return ask(query, bytes, askedIndex, waiter, Place.EVENT_LOOP);
+    } catch (RowMeter.Exceeded isLong) {
+      var deferred = new DeferredQuery<R>(waiter);
+      evaluator.execute(
+          bytes,
+          () -> deferred.start(later -> ask(query, bytes, askedIndex, later, Place.OWN_THREAD)));
+      return deferred;
+    }
+  }
+
+  private <R> ParkedQuery ask(
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
+    while (true) {
+      QueryGroup<R> group = find(query);
+      if (group == null) {
+        ParkedQuery opened = open(query, bytes, askedIndex, waiter, place);
+        if (opened != null) {
+          return opened;
+        }
+      } else {
+        WaitingCall<R> member = new WaitingCall<>(waiter, askedIndex, group);
+        switch (group.join(member)) {
+          case PARKED -> {
+            return member;
+          }
+          case PASSED -> {
+            waiter.answer(indexedFor(askedIndex, group.current(place)));
+            return ParkedQuery.ANSWERED;
+          }
+          case CLOSED -> {} // its last waiter has just left: create another group
+        }
+      }
+    }
+  }
+
+  /// Whether a result is newer than what the client has seen: its index is greater, or the client's
+  /// index is from before the last restore.
+  static boolean passes(long index, long restoreIndex, long askedIndex) {
+    return index > askedIndex || (index < askedIndex && askedIndex < restoreIndex);
+  }
+
+  /// Returns a result with the index for this client. A client that has seen a greater index before
+  /// a restore gets the index of the restore: some clients never go back to a lower index and would
+  /// otherwise send the same request again and again.
+  private <R> Indexed<R> indexedFor(long askedIndex, Indexed<R> result) {
+    return result.index() > askedIndex
+        ? result
+        : new Indexed<>(Math.max(result.index(), snapshot().restoreIndex()), result.value());
+  }
+
+  /// Evaluates a query that has no group yet; null if another thread has created the group
+  /// meanwhile.
+  private <R> @Nullable ParkedQuery open(
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
+    var watches = new WatchSet();
+    Snapshot snapshot = snapshots.get();
+    Evaluation<R> evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
+    Indexed<R> result = evaluation.result();
+    long groupBytes = bytes + (long) WATCH_BYTES * watches.size();
+    long counted = groupBytes <= SHORT_BYTES ? 0 : groupBytes;
+    if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
+      // The waiters that join during the pause keep the group, so its memory counts from now on.
+      if (isLarge(evaluation) && reserve(counted)) {
+        new QueryGroup<>(this, query, counted, snapshot.restoreIndex()).openPaused(evaluation);
+      }
+      waiter.answer(indexedFor(askedIndex, result));
+      return ParkedQuery.ANSWERED;
+    }
+    if (!reserve(counted)) {
+      throw new ApiException(
+          ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
+    }
+    QueryGroup<R> group = new QueryGroup<>(this, query, counted, snapshot.restoreIndex());
+    WaitingCall<R> member = new WaitingCall<>(waiter, askedIndex, group);
+    try {
+      group.join(member);
+    } catch (ApiException refused) {
+      queryBytes.addAndGet(-group.takeQueryBytes());
+      throw refused;
+    }
+    if (!group.open(watches, evaluation)) {
+      group.leave(member);
+      ended(1);
+      return null;
+    }
+    return member;
+  }
+
+  static boolean isLarge(Evaluation<?> evaluation) {
+    return evaluation.rows() >= LARGE_ROWS;
+  }
+
+  /// Runs a task after the pause that follows the evaluation of a large query.
+  void afterPause(Evaluation<?> evaluation, Runnable task) {
+    long nanos = Math.min(evaluation.rows() * PAUSE_NANOS_PER_ROW, MAX_PAUSE_NANOS);
+    timers.after(Duration.ofNanos(nanos), task);
+  }
+
+  /// Ends all waits, as if their time was up: the waiters receive the current result.
+  public void expireAll() {
+    List.copyOf(groups.values()).forEach(QueryGroup::expireAll);
+  }
+
+  /// Number of waiters.
+  public int parked() {
+    return parked.get();
+  }
+
+  /// Number of different queries that have waiters, or pause.
+  public int groups() {
+    return groups.size();
+  }
+
+  Snapshot snapshot() {
+    return snapshots.get();
+  }
+
+  /// Counts one more waiter.
+  void admit() {
+    if (parked.incrementAndGet() > limit) {
+      parked.decrementAndGet();
+      throw new ApiException(
+          ErrorKind.TOO_MANY_REQUESTS,
+          "Too many blocking queries are waiting (limit " + limit + ")");
+    }
+  }
+
+  /// Counts the memory of one more group; returns false if there is no room for it.
+  private boolean reserve(long bytes) {
+    if (bytes > 0 && queryBytes.addAndGet(bytes) > limitBytes) {
+      queryBytes.addAndGet(-bytes);
+      return false;
+    }
+    return true;
+  }
+
+  void ended(int count) {
+    parked.addAndGet(-count);
+  }
+
+  /// Registers the group for its query; false if there is another one.
+  boolean opened(QueryGroup<?> group) {
+    return groups.putIfAbsent(group.query(), group) == null;
+  }
+
+  void closed(QueryGroup<?> group) {
+    groups.remove(group.query(), group);
+    queryBytes.addAndGet(-group.takeQueryBytes());
+  }
+
+  /// Runs a task on the waiters' executor, or on the fallback if that has been shut down.
+  void run(Executor executor, Runnable task) {
+    try {
+      executor.execute(task);
+    } catch (RejectedExecutionException ended) {
+      fallback.execute(task);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // equal queries are records of one type, so they have the same R
+  private <R> @Nullable QueryGroup<R> find(BlockingQuery<R> query) {
+    return (QueryGroup<R>) groups.get(query);
+  }
+}

@@ -1,0 +1,98 @@
+package org.consulkv.server.engine.blocking;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.consulkv.state.Indexed;
+import org.jspecify.annotations.Nullable;
+
+/// A blocking query whose evaluation continues on another thread. It passes the result on to the
+/// waiter's executor.
+///
+/// Threading: thread-safe; guarded by its own lock, which is not held while others are called.
+final class DeferredQuery<R> implements ParkedQuery, Waiter<R> {
+  private final Waiter<R> waiter;
+  private @Nullable ParkedQuery parked;
+  private boolean expired;
+  private volatile boolean cancelled;
+
+  DeferredQuery(Waiter<R> waiter) {
+    this.waiter = waiter;
+  }
+
+  /// Evaluates the query, unless it was cancelled meanwhile.
+  void start(Function<Waiter<R>, ParkedQuery> ask) {
+    if (cancelled) {
+      return;
+    }
+    ParkedQuery asked;
+    try {
+      asked = ask.apply(this);
+    } catch (RuntimeException failure) {
+      fail(failure);
+      return;
+    }
+    boolean expires;
+    synchronized (this) {
+      parked = asked;
+      expires = expired;
+    }
+    if (cancelled) {
+      asked.cancel();
+    } else if (expires) {
+      asked.expire();
+    }
+  }
+
+  @Override
+  public void expire() {
+    ParkedQuery asked;
+    synchronized (this) {
+      expired = true;
+      asked = parked;
+    }
+    if (asked != null) {
+      asked.expire();
+    }
+  }
+
+  @Override
+  public void cancel() {
+    ParkedQuery asked;
+    synchronized (this) {
+      cancelled = true;
+      asked = parked;
+    }
+    if (asked != null) {
+      asked.cancel();
+    }
+  }
+
+  @Override
+  public Executor executor() {
+    return waiter.executor();
+  }
+
+  @Override
+  public void answer(Indexed<R> result) {
+    deliver(() -> waiter.answer(result));
+  }
+
+  @Override
+  public void fail(RuntimeException failure) {
+    deliver(() -> waiter.fail(failure));
+  }
+
+  private void deliver(Runnable delivery) {
+    try {
+      executor()
+          .execute(() -> {
+            if (!cancelled) {
+              delivery.run();
+            }
+          });
+    } catch (RejectedExecutionException ended) {
+      cancel(); // its connections are closed
+    }
+  }
+}

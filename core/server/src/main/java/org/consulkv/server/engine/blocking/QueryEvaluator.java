@@ -1,0 +1,152 @@
+package org.consulkv.server.engine.blocking;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.consulkv.ports.HeapShare;
+import org.consulkv.ports.OutputBudget;
+import org.consulkv.ports.WorkerThreads;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
+
+/// Bounds the evaluation of queries by the rows that they visit. A query is first tried on its
+/// event loop. If it is too long for that, it is evaluated again on another thread, a few at a
+/// time. If its result would not fit into memory, it is refused.
+///
+/// Threading: thread-safe.
+public final class QueryEvaluator {
+  /// About a millisecond of work.
+  private static final long SHORT_ROWS = 16_384;
+
+  /// The average memory of a result for each row that was visited.
+  private static final int ROW_BYTES = 8;
+
+  private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / ROW_BYTES;
+
+  /// The memory of a request that waits for its evaluation, without its query.
+  private static final int REQUEST_BYTES = 2048;
+
+  private static final ScopedValue<RowMeter> ON_EVENT_LOOP = ScopedValue.newInstance();
+
+  private final Executor workers;
+  private final long limitBytes;
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  /// Where a query is evaluated, which decides how many rows it may visit.
+  public enum Place {
+    /// Longer queries throw [RowMeter.Exceeded], and must be repeated through [#execute].
+    EVENT_LOOP,
+    /// Also for reads that cannot move to another thread. Longer queries throw an [ApiException].
+    OWN_THREAD
+  }
+
+  /// A result that accounts for its memory while it is sent.
+  public interface Measured {
+    /// Receives the estimated memory, without that of the rows, before the result is shared.
+    void measured(long bytes);
+
+    /// Does the work that visits the whole result, so that no event loop has to do it later.
+    default void prepare() {}
+  }
+
+  /// @param workers as from [#newWorkers]
+  /// @param limitBytes maximum memory of the requests that wait for their first evaluation
+  public QueryEvaluator(Executor workers, long limitBytes) {
+    this.workers = workers;
+    this.limitBytes = limitBytes;
+  }
+
+  /// Returns threads for long queries, which leave most processors to short requests.
+  public static Executor newWorkers() {
+    return WorkerThreads.of(
+        "query", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
+  }
+
+  /// A result, and the number of rows that were visited for it.
+  record Evaluation<R>(Indexed<R> result, long rows) {}
+
+  public static <R> Indexed<R> evaluate(
+      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
+    return measure(query, snapshot, watches, place).result();
+  }
+
+  static <R> Evaluation<R> measure(
+      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
+    var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
+    try {
+      Snapshot metered = snapshot.metered(meter);
+      Indexed<R> result =
+          place == Place.EVENT_LOOP
+              ? ScopedValue.where(ON_EVENT_LOOP, meter).call(() -> query.evaluate(metered, watches))
+              : query.evaluate(metered, watches);
+      long rows = meter.stop();
+      if (result.value() instanceof Measured value) {
+        value.measured(rows * ROW_BYTES);
+        if (place == Place.OWN_THREAD) {
+          value.prepare();
+        }
+      }
+      return new Evaluation<>(result, rows);
+    } catch (RowMeter.Exceeded e) {
+      throw place == Place.EVENT_LOOP ? e : tooLarge(e);
+    }
+  }
+
+  /// Reports that the current evaluation is slow for another reason than its number of rows.
+  ///
+  /// @throws RowMeter.Exceeded if it has to be repeated on another thread
+  public static void reportSlow() {
+    ON_EVENT_LOOP.orElse(RowMeter.NONE).add(SHORT_ROWS + 1);
+  }
+
+  /// Runs a read that is no [BlockingQuery].
+  public static <T> T bounded(Snapshot snapshot, Place place, Function<Snapshot, T> read) {
+    var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
+    try {
+      return read.apply(snapshot.metered(meter));
+    } catch (RowMeter.Exceeded e) {
+      throw place == Place.EVENT_LOOP ? e : tooLarge(e);
+    } finally {
+      var _ = meter.stop();
+    }
+  }
+
+  private static ApiException tooLarge(RowMeter.Exceeded cause) {
+    return new ApiException(
+        ErrorKind.OVERLOADED,
+        "the query reads more than "
+            + MAX_ROWS
+            + " rows; ask for less, or give the server a larger heap (-Xmx)",
+        cause);
+  }
+
+  /// Runs the first evaluation for a request, which must handle its own failures.
+  ///
+  /// @param queryBytes the memory of the query
+  /// @throws ApiException if too many requests are waiting
+  public void execute(long queryBytes, Runnable evaluation) {
+    long bytes = REQUEST_BYTES + queryBytes;
+    long before = waitingBytes.getAndAdd(bytes);
+    if (before > 0 && before + bytes > limitBytes) {
+      waitingBytes.addAndGet(-bytes);
+      throw new ApiException(
+          ErrorKind.OVERLOADED, "too many long queries are waiting; try again later");
+    }
+    execute(() -> {
+      waitingBytes.addAndGet(-bytes);
+      evaluation.run();
+    });
+  }
+
+  /// Runs an evaluation for waiters that were admitted already.
+  void execute(Runnable evaluation) {
+    workers.execute(() -> {
+      OutputBudget.PROCESS.awaitRoom();
+      evaluation.run();
+    });
+  }
+}

@@ -1,0 +1,381 @@
+package org.consulkv.server.engine.blocking;
+
+import java.lang.ref.SoftReference;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
+import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.Watch;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// All waiters with equal queries: they share one evaluation and one registration of watches.
+///
+/// The group is armed, being evaluated, or pausing after the answer to a large query. While it is
+/// armed, no waiter's index is below that of the last evaluation, and nothing that this evaluation
+/// read has changed since, unless a refresh has already been scheduled. While it is not armed, an
+/// evaluation is in progress or due that will consider every waiter. A change after an evaluation
+/// fires the watches from that evaluation, or is detected when they are armed, so no waiter misses
+/// it.
+///
+/// A waiter that joins during a refresh may have seen a later state than that refresh reads. If the
+/// state has changed meanwhile, the next refresh answers it.
+///
+/// Threading: guarded by its own lock. Queries are evaluated and results delivered without the
+/// lock, and the apply thread never takes it.
+final class QueryGroup<R> {
+  enum Joined {
+    PARKED,
+    PASSED,
+    CLOSED
+  }
+
+  private final BlockingQueries engine;
+  private final BlockingQuery<R> query;
+  private @Nullable WaiterList<R> chains;
+  private int size;
+  private long greatestAskedIndex;
+  private long restoreIndex;
+  private boolean armed;
+  private boolean closed;
+  private boolean paused;
+  private boolean large;
+  private long evaluatedIndex;
+
+  /// The number of the last refresh that has begun. It may overflow.
+  private int refreshes;
+
+  /// The least index of the waiters that have joined since then.
+  private long leastLateIndex = Long.MAX_VALUE;
+
+  /// Set from when a refresh is scheduled until the group is armed again, so that there is one.
+  private final AtomicBoolean refreshIsDue = new AtomicBoolean(true);
+
+  private @Nullable Watch registration;
+
+  /// The result for waits that ended without a change. No budget counts its memory, so the garbage
+  /// collector must be able to reclaim it.
+  private @Nullable SoftReference<Indexed<R>> shared;
+
+  private long sharedIndex;
+  private volatile @Nullable Executor runner;
+  private long queryBytes;
+
+  /// @param queryBytes memory that is counted for the query until the group is closed
+  QueryGroup(BlockingQueries engine, BlockingQuery<R> query, long queryBytes, long restoreIndex) {
+    this.queryBytes = queryBytes;
+    this.engine = engine;
+    this.query = query;
+    this.restoreIndex = restoreIndex;
+  }
+
+  BlockingQueries engine() {
+    return engine;
+  }
+
+  BlockingQuery<R> query() {
+    return query;
+  }
+
+  /// Returns the bytes that were counted for the query; 0 when called again.
+  synchronized long takeQueryBytes() {
+    long counted = queryBytes;
+    queryBytes = 0;
+    return counted;
+  }
+
+  synchronized Joined join(WaitingCall<R> member) {
+    if (closed) {
+      return Joined.CLOSED;
+    }
+    boolean passes =
+        (armed || paused)
+            && BlockingQueries.passes(evaluatedIndex, restoreIndex, member.askedIndex);
+    // A refresh does not answer a waiter whose greater index is from before a restore.
+    if (passes && (!large || member.askedIndex > evaluatedIndex)) {
+      return Joined.PASSED;
+    }
+    engine.admit();
+    Executor executor = member.waiter().executor();
+    chain(executor).add(member);
+    size++;
+    greatestAskedIndex =
+        size == 1 ? member.askedIndex : Math.max(greatestAskedIndex, member.askedIndex);
+    member.joinedAfter = refreshes;
+    leastLateIndex = Math.min(leastLateIndex, member.askedIndex);
+    runner = executor;
+    if (passes) {
+      refreshIfArmed();
+    }
+    return Joined.PARKED;
+  }
+
+  private void refreshIfArmed() {
+    if (armed) {
+      armed = false;
+      changed();
+    }
+  }
+
+  /// Registers the group for its query and arms the watches of the first evaluation. Both happen
+  /// under the lock, so that no waiter can join whose index that evaluation has already passed.
+  ///
+  /// @return false if there is already another group for the query
+  synchronized boolean open(WatchSet watches, Evaluation<R> evaluation) {
+    if (!engine.opened(this)) {
+      return false;
+    }
+    arm(watches, evaluation);
+    return true;
+  }
+
+  /// Registers the group without waiters and starts its pause; closes it if there is another one.
+  synchronized void openPaused(Evaluation<R> evaluation) {
+    if (engine.opened(this)) {
+      pause(evaluation);
+    } else {
+      close();
+    }
+  }
+
+  private void pause(Evaluation<R> evaluation) {
+    paused = true;
+    large = true;
+    evaluatedIndex = evaluation.result().index();
+    engine.afterPause(evaluation, this::resume);
+  }
+
+  private void resume() {
+    synchronized (this) {
+      if (size == 0 && !closed) {
+        close();
+      }
+    }
+    scheduleRefresh();
+  }
+
+  /// Removes a waiter whose wait has ended. The last one closes the group.
+  synchronized void leave(WaitingCall<R> member) {
+    WaiterList<R> chain = member.chain;
+    if (chain == null || chain.detached) {
+      return;
+    }
+    chain.remove(member);
+    size--;
+    if (size == 0) {
+      close();
+    }
+  }
+
+  /// Waits for changes to what an evaluation read. If something has changed already, a refresh has
+  /// been scheduled when this returns. Closes the group if all waiters have left meanwhile.
+  private void arm(WatchSet watches, Evaluation<R> evaluation) {
+    if (closed) {
+      return;
+    }
+    if (size == 0) {
+      close();
+      return;
+    }
+    armed = true;
+    large = BlockingQueries.isLarge(evaluation);
+    evaluatedIndex = evaluation.result().index();
+    refreshIsDue.set(false);
+    Watch watching = watches.onChange(this::changed);
+    if (!watching.isDone()) {
+      registration = watching;
+    }
+  }
+
+  /// The current result, cached while the state does not change.
+  Indexed<R> current(Place place) {
+    Snapshot snapshot = engine.snapshot();
+    synchronized (this) {
+      Indexed<R> known = shared == null ? null : shared.get();
+      if (known != null && sharedIndex == snapshot.index()) {
+        return known;
+      }
+    }
+    Indexed<R> fresh = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place);
+    synchronized (this) {
+      if (!closed) {
+        shared = new SoftReference<>(fresh);
+        sharedIndex = snapshot.index();
+      }
+    }
+    return fresh;
+  }
+
+  /// Called on any thread after something that the last evaluation read was replaced.
+  private void changed() {
+    if (!refreshIsDue.getAndSet(true)) {
+      scheduleRefresh();
+    }
+  }
+
+  private void scheduleRefresh() {
+    Executor executor = runner;
+    if (executor != null) {
+      engine.run(executor, () -> refresh(Place.EVENT_LOOP));
+    }
+  }
+
+  /// Evaluates the query again, delivers the result to the waiters with a lower index, and arms the
+  /// watches for the others.
+  private void refresh(Place place) {
+    var watches = new WatchSet();
+    Snapshot snapshot = beginRefresh();
+    Evaluation<R> evaluation;
+    try {
+      evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
+    } catch (RowMeter.Exceeded isLong) {
+      engine.evaluator().execute(this::refreshLong);
+      return;
+    } catch (RuntimeException failure) {
+      fail(failure);
+      return;
+    }
+    Indexed<R> result = evaluation.result();
+    WaiterList<R> passed;
+    synchronized (this) { // otherwise a waiter that joins in between would be missed
+      boolean keepsLate =
+          leastLateIndex < result.index() && engine.snapshot().index() != snapshot.index();
+      passed = takePassed(result.index(), snapshot.restoreIndex(), keepsLate);
+      if (passed != null && BlockingQueries.isLarge(evaluation)) {
+        pause(evaluation);
+      } else {
+        arm(watches, evaluation);
+      }
+      if (keepsLate) {
+        refreshIfArmed();
+      }
+    }
+    for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
+      ResultDelivery.of(engine, chain, result).start();
+    }
+  }
+
+  private synchronized Snapshot beginRefresh() {
+    refreshes++;
+    leastLateIndex = Long.MAX_VALUE;
+    return engine.snapshot();
+  }
+
+  private void refreshLong() {
+    synchronized (this) {
+      if (closed) {
+        return;
+      }
+    }
+    refresh(Place.OWN_THREAD);
+  }
+
+  /// Removes and returns the waiters below the index; all of them if the state was restored,
+  /// because their indexes then refer to the previous state.
+  ///
+  /// @param keepsLate whether the waiters that have joined during this refresh stay
+  private @Nullable WaiterList<R> takePassed(long index, long newRestoreIndex, boolean keepsLate) {
+    armed = false;
+    paused = false;
+    cancelWatches();
+    shared = null;
+    boolean all = (index > greatestAskedIndex && !keepsLate) || newRestoreIndex > restoreIndex;
+    restoreIndex = newRestoreIndex;
+    if (all) {
+      return detachAll();
+    }
+    WaiterList<R> passed = null;
+    for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
+      WaiterList<R> part = splitOff(chain, index, keepsLate);
+      if (part.head != null) {
+        part.next = passed;
+        passed = part;
+      }
+    }
+    return passed;
+  }
+
+  private @Nullable WaiterList<R> detachAll() {
+    WaiterList<R> all = chains;
+    for (WaiterList<R> chain = all; chain != null; chain = chain.next) {
+      chain.detached = true;
+    }
+    chains = null;
+    size = 0;
+    return all;
+  }
+
+  private WaiterList<R> splitOff(WaiterList<R> chain, long index, boolean keepsLate) {
+    WaiterList<R> part = new WaiterList<>(chain.executor);
+    part.detached = true;
+    WaitingCall<R> member = chain.head;
+    while (member != null) {
+      WaitingCall<R> following = member.next;
+      if (member.askedIndex < index && !(keepsLate && member.joinedAfter == refreshes)) {
+        chain.remove(member);
+        part.add(member);
+        size--;
+      }
+      member = following;
+    }
+    return part;
+  }
+
+  /// Delivers the current result to all waiters.
+  void expireAll() {
+    Indexed<R> result;
+    try {
+      result = current(Place.OWN_THREAD);
+    } catch (RuntimeException failure) {
+      fail(failure);
+      return;
+    }
+    for (WaiterList<R> chain = closeForAll(); chain != null; chain = chain.next) {
+      ResultDelivery.of(engine, chain, result).start();
+    }
+  }
+
+  private synchronized @Nullable WaiterList<R> closeForAll() {
+    WaiterList<R> all = detachAll();
+    close();
+    return all;
+  }
+
+  private void fail(RuntimeException failure) {
+    WaiterList<R> all = closeForAll();
+    for (WaiterList<R> chain = all; chain != null; chain = chain.next) {
+      ResultDelivery.of(engine, chain, failure).start();
+    }
+  }
+
+  private void close() {
+    closed = true;
+    shared = null;
+    runner = null;
+    cancelWatches();
+    engine.closed(this);
+  }
+
+  private void cancelWatches() {
+    if (registration != null) {
+      registration.cancel();
+      registration = null;
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // compares event loops
+  private WaiterList<R> chain(Executor executor) {
+    for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
+      if (chain.executor == executor) {
+        return chain;
+      }
+    }
+    WaiterList<R> added = new WaiterList<>(executor);
+    added.next = chains;
+    chains = added;
+    return added;
+  }
+}

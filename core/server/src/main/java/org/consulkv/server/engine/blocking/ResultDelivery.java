@@ -1,0 +1,103 @@
+package org.consulkv.server.engine.blocking;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.consulkv.state.Indexed;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Delivers a result to the waiters of one executor, in slices, so that thousands of responses do
+/// not delay the event loop's other connections.
+///
+/// Threading: confined to that executor.
+final class ResultDelivery<R> implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(ResultDelivery.class);
+  private static final int SLICE = 256;
+
+  private final BlockingQueries engine;
+  private final Executor executor;
+  private final @Nullable Indexed<R> result;
+  private final @Nullable RuntimeException failure;
+  private @Nullable WaitingCall<R> next;
+
+  private ResultDelivery(
+      BlockingQueries engine,
+      WaiterList<R> chain,
+      @Nullable Indexed<R> result,
+      @Nullable RuntimeException failure) {
+    this.engine = engine;
+    this.executor = chain.executor;
+    this.next = chain.head;
+    this.result = result;
+    this.failure = failure;
+  }
+
+  static <R> ResultDelivery<R> of(BlockingQueries engine, WaiterList<R> chain, Indexed<R> result) {
+    return new ResultDelivery<>(engine, chain, result, null);
+  }
+
+  static <R> ResultDelivery<R> of(
+      BlockingQueries engine, WaiterList<R> chain, RuntimeException failure) {
+    return new ResultDelivery<>(engine, chain, null, failure);
+  }
+
+  /// Continues on the waiters' executor. If that was shut down, its connections are closed and the
+  /// result is not needed any more.
+  void start() {
+    try {
+      executor.execute(this);
+    } catch (RejectedExecutionException ended) {
+      drop();
+    }
+  }
+
+  @Override
+  public void run() {
+    WaitingCall<R> member = next;
+    for (int i = 0; i < SLICE && member != null; i++) {
+      WaitingCall<R> following = take(member);
+      if (member.end()) {
+        engine.ended(1);
+        answer(member.waiter());
+      }
+      member = following;
+    }
+    next = member;
+    if (member != null) {
+      start();
+    }
+  }
+
+  private void drop() {
+    WaitingCall<R> member = next;
+    next = null;
+    while (member != null) {
+      WaitingCall<R> following = take(member);
+      if (member.end()) {
+        engine.ended(1);
+      }
+      member = following;
+    }
+  }
+
+  /// Unlinks a waiter, so that a reference to it does not keep the others in memory.
+  private static <R> @Nullable WaitingCall<R> take(WaitingCall<R> member) {
+    WaitingCall<R> following = member.next;
+    member.next = null;
+    member.previous = null;
+    return following;
+  }
+
+  private void answer(Waiter<R> waiter) {
+    try {
+      if (result != null) {
+        waiter.answer(result);
+      } else if (failure != null) {
+        waiter.fail(failure);
+      }
+    } catch (RuntimeException thrown) {
+      LOG.error("failed to deliver the result of a blocking query", thrown);
+    }
+  }
+}

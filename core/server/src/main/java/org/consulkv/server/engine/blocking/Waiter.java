@@ -1,0 +1,18 @@
+package org.consulkv.server.engine.blocking;
+
+import java.util.concurrent.Executor;
+import org.consulkv.state.Indexed;
+
+/// Receives the result of a blocking query. Exactly one of `answer` and `fail` is called, unless
+/// the wait is cancelled.
+public interface Waiter<R> {
+  /// The waiter's event loop, on which it receives the result.
+  Executor executor();
+
+  /// Receives the result: on the calling thread if it is available immediately, otherwise on
+  /// [#executor].
+  void answer(Indexed<R> result);
+
+  /// Called on [#executor] if a later evaluation of the query fails.
+  void fail(RuntimeException failure);
+}

@@ -1,0 +1,88 @@
+package org.consulkv.server.engine.blocking;
+
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.radix.RowMeter;
+import org.jspecify.annotations.Nullable;
+
+/// A waiter as an element of its group's list.
+///
+/// Threading: the links are guarded by the group's lock until the list is detached, and then
+/// confined to the delivering executor. The thread that sets `ended` ends the wait.
+final class WaitingCall<R> implements ParkedQuery {
+  @SuppressWarnings("rawtypes") // class literals have no type arguments
+  private static final AtomicIntegerFieldUpdater<WaitingCall> ENDED =
+      AtomicIntegerFieldUpdater.newUpdater(WaitingCall.class, "ended");
+
+  private final Waiter<R> waiter;
+  private final QueryGroup<R> group;
+  final long askedIndex;
+
+  /// The number of the last refresh that the group had begun when this waiter joined.
+  int joinedAfter;
+
+  @Nullable WaiterList<R> chain;
+  @Nullable WaitingCall<R> previous;
+  @Nullable WaitingCall<R> next;
+
+  @SuppressWarnings("UnusedVariable") // used by ENDED
+  private volatile int ended;
+
+  WaitingCall(Waiter<R> waiter, long askedIndex, QueryGroup<R> group) {
+    this.waiter = waiter;
+    this.askedIndex = askedIndex;
+    this.group = group;
+  }
+
+  Waiter<R> waiter() {
+    return waiter;
+  }
+
+  /// Returns true for the one caller that ends this wait.
+  boolean end() {
+    return ENDED.compareAndSet(this, 0, 1);
+  }
+
+  @Override
+  public void expire() {
+    if (end()) {
+      group.leave(this);
+      group.engine().ended(1);
+      Indexed<R> current;
+      try {
+        current = group.current(Place.EVENT_LOOP);
+      } catch (RowMeter.Exceeded isLong) {
+        answerLater();
+        return;
+      } catch (RuntimeException failure) {
+        waiter.fail(failure);
+        return;
+      }
+      waiter.answer(current);
+    }
+  }
+
+  private void answerLater() {
+    var deferred = new DeferredQuery<R>(waiter);
+    try {
+      group.engine().evaluator().execute(0, () -> deferred.start(this::answerOnOwnThread));
+    } catch (ApiException refused) {
+      waiter.fail(refused);
+    }
+  }
+
+  private ParkedQuery answerOnOwnThread(Waiter<R> deferred) {
+    deferred.answer(group.current(Place.OWN_THREAD));
+    return ParkedQuery.ANSWERED;
+  }
+
+  @Override
+  public void cancel() {
+    if (end()) {
+      group.leave(this);
+      group.engine().ended(1);
+    }
+  }
+}

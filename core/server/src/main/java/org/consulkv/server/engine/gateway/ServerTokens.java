@@ -1,0 +1,135 @@
+package org.consulkv.server.engine.gateway;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.server.security.acl.AclResolver;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves tokens with this server's state, which may be behind that of the leader. A sick server
+/// asks the others.
+///
+/// Threading: thread-safe.
+public final class ServerTokens implements TokenSource {
+  private final AclResolver resolver;
+  private final ReadBarrier reads;
+  private final BooleanSupplier leads;
+  private volatile @Nullable OtherServers others;
+
+  /// The recent answers of other servers about tokens.
+  public interface OtherServers {
+    /// Completes when a server has answered or none could. Never fails.
+    CompletableFuture<Void> ask(String secret);
+
+    /// Returns empty if there is no recent answer.
+    ///
+    /// @throws ApiException if the answer was that the token does not exist
+    Optional<ResolvedToken> recent(String secret);
+
+    /// Whether no server has answered the last question, a moment ago.
+    boolean areDown(String secret);
+  }
+
+  public ServerTokens(AclResolver resolver, ReadBarrier reads, BooleanSupplier leads) {
+    this.resolver = resolver;
+    this.reads = reads;
+    this.leads = leads;
+  }
+
+  /// Sets the source of tokens for the time in which this server is sick.
+  public void connect(OtherServers servers) {
+    others = servers;
+  }
+
+  /// Null while this server's own state decides.
+  private @Nullable OtherServers remote() {
+    return resolver.isEnabled() && reads.needsOtherServer() ? others : null;
+  }
+
+  /// @throws UnusableStateException if another server has to be asked first, or none can answer for
+  ///   a server without a valid state
+  @Override
+  public ResolvedToken resolve(String secret) {
+    OtherServers remote = remote();
+    if (remote != null && !remote.areDown(secret)) {
+      return remote.recent(secret).orElseThrow(reads::refusal);
+    }
+    return resolver.resolve(
+        resolver.isEnabled() ? reads.snapshot() : reads.uncheckedSnapshot(), secret);
+  }
+
+  /// True for every token that is not valid here, because an expired token is removed.
+  @Override
+  public boolean hasExpired(String secret) {
+    try {
+      ResolvedToken _ = resolve(secret);
+      return false;
+    } catch (ApiException _) {
+      return true;
+    }
+  }
+
+  /// As [AclResolver#lifeLeft].
+  public Optional<Duration> lifeLeft(ResolvedToken token) {
+    return resolver.lifeLeft(token);
+  }
+
+  /// As [AclResolver#load].
+  CompletableFuture<Void> load(String secret) {
+    OtherServers remote = remote();
+    return remote == null ? resolver.load(reads.uncheckedSnapshot(), secret) : remote.ask(secret);
+  }
+
+  /// Completes when [#resolve] knows the token as the leader does. Bypasses the cache of the
+  /// primary datacenter's tokens, because its time to live would add to that of an agent that asks.
+  public CompletableFuture<Void> catchUp(String secret) {
+    return reads
+        .barrier(Consistency.DEFAULT)
+        .thenCompose(
+            _ -> usesPrimary() ? resolver.reload(secret) : CompletableFuture.completedFuture(null));
+  }
+
+  /// A server caches only responses of other datacenters, whose tokens it may not know.
+  @Override
+  public CompletableFuture<Boolean> confirm(String secret) {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
+  public Optional<CompletableFuture<Void>> refresh(String secret) {
+    if (remote() != null) {
+      return Optional.of(askOthers(secret));
+    }
+    if (usesPrimary()) {
+      return Optional.of(resolver.reload(secret));
+    }
+    return leads.getAsBoolean()
+        ? Optional.empty()
+        : Optional.of(UnusableStateException.orElse(reads.catchUp(), () -> askOthers(secret)));
+  }
+
+  private CompletableFuture<Void> askOthers(String secret) {
+    OtherServers remote = others;
+    if (remote == null) {
+      return CompletableFuture.failedFuture(reads.refusal());
+    }
+    return remote
+        .ask(secret)
+        .thenRun(() -> {
+          if (remote.areDown(secret)) {
+            throw reads.refusal();
+          }
+        });
+  }
+
+  private boolean usesPrimary() {
+    return resolver.usesPrimary(reads.uncheckedSnapshot());
+  }
+}

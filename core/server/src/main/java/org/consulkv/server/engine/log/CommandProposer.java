@@ -1,0 +1,203 @@
+package org.consulkv.server.engine.log;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.server.engine.capacity.CommandSize;
+import org.consulkv.server.engine.capacity.MemoryGuard;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.Command;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.store.AuthorizedCommand;
+import org.consulkv.state.store.CommandCodec;
+import org.jspecify.annotations.Nullable;
+
+/// Proposes commands to the replicated log. Everything that depends on time or randomness has been
+/// decided before.
+///
+/// Threading: thread-safe.
+public final class CommandProposer {
+  /// The author of commands that no token is responsible for.
+  public static final Supplier<String> NO_AUTHOR = () -> "";
+
+  private static final int MAX_ATTEMPTS = 8;
+  private static final String PAUSED = "writes are paused for the switch to the servers of Consul";
+
+  private final ReplicatedLog<Outcome> log;
+  private final Supplier<Snapshot> snapshots;
+  private final MemoryGuard memory;
+  private final StateUpgrade upgrade;
+  private final CommandStamper stamper;
+  private final LeaderRetry leaderWait;
+  private final LeaderRetry withoutWaiting;
+  private final SlowCommands slow;
+  private final boolean automatic;
+  private final AtomicReference<@Nullable BooleanSupplier> paused;
+
+  public CommandProposer(
+      ReplicatedLog<Outcome> log,
+      Supplier<Snapshot> snapshots,
+      MemoryGuard memory,
+      StateUpgrade upgrade,
+      CommandStamper stamper,
+      LeaderRetry leaderWait) {
+    this.log = log;
+    this.snapshots = snapshots;
+    this.memory = memory;
+    this.upgrade = upgrade;
+    this.stamper = stamper;
+    this.leaderWait = leaderWait.unless(() -> othersLead(log));
+    withoutWaiting = leaderWait.unless(() -> true);
+    slow = new SlowCommands();
+    automatic = false;
+    paused = new AtomicReference<>();
+  }
+
+  private CommandProposer(CommandProposer other) {
+    log = other.log;
+    snapshots = other.snapshots;
+    memory = other.memory;
+    upgrade = other.upgrade;
+    stamper = other.stamper;
+    leaderWait = other.leaderWait;
+    withoutWaiting = other.withoutWaiting;
+    slow = other.slow;
+    automatic = true;
+    paused = other.paused;
+  }
+
+  /// A proposer for commands that agents repeat if their effect is lost, like those of
+  /// [#proposeAsLeader]. They do not prevent the next copy from a followed cluster.
+  public CommandProposer automatic() {
+    return new CommandProposer(this);
+  }
+
+  /// Acknowledges no command of a client while the condition holds. A snapshot that is taken after
+  /// it has begun to hold on all servers therefore has every acknowledged write.
+  public void pauseWhile(BooleanSupplier condition) {
+    paused.set(condition);
+  }
+
+  /// Whether another server leads, so that waiting for this one to lead is useless.
+  private static boolean othersLead(ReplicatedLog<Outcome> log) {
+    return log.leader().filter(leader -> !leader.equals(log.status().id())).isPresent();
+  }
+
+  /// Proposes a client's command. The future completes on the log's thread when the command is
+  /// durable and applied, or fails with an [ApiException].
+  public CompletableFuture<Outcome> propose(Command command) {
+    return propose(command, NO_AUTHOR);
+  }
+
+  /// @param author returns the accessor of the caller's token; called at once if history is enabled
+  public CompletableFuture<Outcome> propose(Command command, Supplier<String> author) {
+    return propose(command, author, List.of());
+  }
+
+  /// Proposes a command that is applied only if the entries still have these owners. Otherwise the
+  /// outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
+  public CompletableFuture<Outcome> propose(
+      Command command, Supplier<String> author, List<Ownership> owners) {
+    Command logged = owners.isEmpty() ? command : new AuthorizedCommand(command, owners);
+
+    BooleanSupplier pause = paused.get();
+    if (pause != null && pause.getAsBoolean()) {
+      return CompletableFuture.failedFuture(new ApiException(ErrorKind.OVERLOADED, PAUSED));
+    }
+    Bytes encoded;
+    long bytes;
+    try {
+      NameValidator.require(command);
+      long estimated = CommandSize.of(command, snapshots.get());
+      encoded = CommandCodec.encode(logged, stamper.stamp(logged, author));
+      bytes = Math.max(estimated, encoded.length());
+      memory.admit(command, bytes);
+      if (estimated > 0) { // more than keys and values, which decoders do not limit
+        requireDecodable(encoded);
+      }
+    } catch (ApiException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    CompletableFuture<Outcome> outcome =
+        submit(logged, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
+    memory.reserve(bytes, outcome);
+    return pause == null ? outcome : outcome.thenApply(it -> unlessPaused(pause, it));
+  }
+
+  private static Outcome unlessPaused(BooleanSupplier pause, Outcome outcome) {
+    if (pause.getAsBoolean()) {
+      throw new ApiException(
+          ErrorKind.UNKNOWN_OUTCOME, PAUSED + "; this one may have been applied");
+    }
+    return outcome;
+  }
+
+  /// Decoders have limits. A command in the log that exceeds one would stop all servers, and again
+  /// at each start.
+  private static void requireDecodable(Bytes encoded) {
+    try {
+      var _ = CommandCodec.read(encoded);
+    } catch (IOException e) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "Invalid request: " + e.getMessage(), e);
+    }
+  }
+
+  /// Authorizes and proposes a command again while its outcome is [Outcome.OwnerChanged].
+  public static CompletableFuture<Outcome> untilOwnersHold(
+      Supplier<CompletableFuture<Outcome>> attempt) {
+    return untilOwnersHold(attempt, MAX_ATTEMPTS);
+  }
+
+  private static CompletableFuture<Outcome> untilOwnersHold(
+      Supplier<CompletableFuture<Outcome>> attempt, int attempts) {
+    return attempt
+        .get()
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof Outcome.OwnerChanged)) {
+            return CompletableFuture.completedFuture(outcome);
+          }
+          if (attempts == 1) {
+            throw new ApiException(
+                ErrorKind.REFUSED,
+                "nothing was changed: other requests keep replacing the same entries");
+          }
+          return untilOwnersHold(attempt, attempts - 1);
+        });
+  }
+
+  /// Checks that all servers can restore a state that needs so much memory.
+  ///
+  /// @throws ApiException if one cannot
+  public void requireMemoryForRestore(long bytes) {
+    memory.admitRestore(bytes);
+  }
+
+  /// Like [#propose], for commands that the leader decides itself. It never waits for a leader: the
+  /// next leader has to decide again.
+  public CompletableFuture<Outcome> proposeAsLeader(Command command) {
+    Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, NO_AUTHOR));
+    return submit(command, CommandCodec.automatic(encoded), withoutWaiting);
+  }
+
+  private CompletableFuture<Outcome> submit(Command command, Bytes encoded, LeaderRetry wait) {
+    Supplier<CompletableFuture<Outcome>> proposal =
+        () -> slow.inTurn(command, () -> log.propose(encoded));
+    return upgrade.isRequiredFor(command)
+        ? requireStateVersion(command.requiredVersion()).thenCompose(_ -> wait.call(proposal))
+        : wait.call(proposal);
+  }
+
+  /// Completes when the state has this version. Fails with an [ApiException] if a server does not
+  /// support it.
+  public CompletableFuture<Void> requireStateVersion(int version) {
+    return upgrade.raise(version);
+  }
+}

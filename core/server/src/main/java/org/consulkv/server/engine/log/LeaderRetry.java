@@ -1,0 +1,124 @@
+package org.consulkv.server.engine.log;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.error.LogErrors;
+
+/// Retries calls that failed because there was no leader, until there is one or `rpc_hold_timeout`
+/// has passed. Other failures are not retried: the command may have been appended to the log.
+///
+/// Threading: thread-safe.
+public final class LeaderRetry {
+  private final Clock clock;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final Duration limit;
+  private final int capacity;
+  private final AtomicInteger waiting;
+  private final BooleanSupplier skipWaiting;
+
+  public LeaderRetry(
+      Clock clock, Timers timers, RandomSource randomSource, Duration limit, int capacity) {
+    this(clock, timers, randomSource, limit, capacity, new AtomicInteger(), () -> false);
+  }
+
+  private LeaderRetry(
+      Clock clock,
+      Timers timers,
+      RandomSource randomSource,
+      Duration limit,
+      int capacity,
+      AtomicInteger waiting,
+      BooleanSupplier skipWaiting) {
+    this.waiting = waiting;
+    this.skipWaiting = skipWaiting;
+    this.clock = clock;
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.limit = limit;
+    this.capacity = capacity;
+  }
+
+  /// Returns a copy that does not retry while the condition is true. Both share the limit of
+  /// waiting calls.
+  LeaderRetry unless(BooleanSupplier skipWaiting) {
+    return new LeaderRetry(clock, timers, randomSource, limit, capacity, waiting, skipWaiting);
+  }
+
+  /// Starts the call and returns its future, or one that completes after retries. All failures are
+  /// an [ApiException].
+  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt) {
+    CompletableFuture<T> first = attempt.get();
+    if (first.state() == java.util.concurrent.Future.State.SUCCESS) {
+      return first;
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    completeOrRetry(first, attempt, result, clock.nanos(), false);
+    return result;
+  }
+
+  private <T> void completeOrRetry(
+      CompletableFuture<T> attempted,
+      Supplier<CompletableFuture<T>> attempt,
+      CompletableFuture<T> result,
+      long sinceNanos,
+      boolean admitted) {
+    AsyncErrors.whenDone(
+        attempted,
+        (value, failure) -> {
+          if (failure == null) {
+            release(admitted);
+            result.complete(value);
+          } else if (!isNoLeader(failure)
+              || !scheduleRetry(attempt, result, sinceNanos, admitted)) {
+            release(admitted);
+            result.completeExceptionally(LogErrors.translate(failure));
+          }
+        });
+  }
+
+  private <T> boolean scheduleRetry(
+      Supplier<CompletableFuture<T>> attempt,
+      CompletableFuture<T> result,
+      long sinceNanos,
+      boolean admitted) {
+    long leftNanos = limit.toNanos() - (clock.nanos() - sinceNanos);
+    if (leftNanos <= 0 || skipWaiting.getAsBoolean() || (!admitted && !admit())) {
+      return false;
+    }
+    long stepNanos = LeaderRetryPause.of(waiting.get()).toNanos();
+    long delayNanos = Math.min(leftNanos, stepNanos / 2 + randomSource.below(stepNanos));
+    timers.after(
+        Duration.ofNanos(delayNanos),
+        () -> completeOrRetry(attempt.get(), attempt, result, sinceNanos, true));
+    return true;
+  }
+
+  private boolean admit() {
+    if (waiting.incrementAndGet() > capacity) {
+      waiting.decrementAndGet();
+      return false;
+    }
+    return true;
+  }
+
+  private void release(boolean admitted) {
+    if (admitted) {
+      waiting.decrementAndGet();
+    }
+  }
+
+  private static boolean isNoLeader(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof LogException log && log.reason() == Reason.NO_LEADER;
+  }
+}

@@ -1,0 +1,21 @@
+package org.consulkv.server.engine.operation;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// An operation that is no function of a snapshot. Most are writes, which run on the leader; others
+/// report what one server has in memory.
+public non-sealed interface Action<R extends @Nullable Object> extends Operation {
+  /// Whether the executor first waits until the state has all acknowledged writes. Return true if
+  /// the permission or the result depends on stored data that no command checks again: a new leader
+  /// may not have applied that data yet.
+  default boolean needsCurrentState(Context context) {
+    return false;
+  }
+
+  /// Runs after validation and authorization, possibly on an event loop: must not block. If the
+  /// permission depends on stored data, the command must carry what was authorized.
+  ///
+  /// @return only what the caller may read; fails with an [ApiException]
+  CompletableFuture<R> run(Context context);
+}

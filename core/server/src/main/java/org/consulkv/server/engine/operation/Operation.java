@@ -1,0 +1,29 @@
+package org.consulkv.server.engine.operation;
+
+import java.util.List;
+import org.consulkv.server.engine.permission.Permission;
+
+/// A request of a caller, independent of its protocol. Implement it as a record in the package of
+/// its capability.
+public sealed interface Operation permits Read, Action {
+  /// Checks the request itself. It runs before authorization, so it must be cheap and reveal
+  /// nothing about the state.
+  ///
+  /// @throws ApiException if the request is invalid
+  default void validate() {}
+
+  /// The permission without which the operation does not run. [Permission#NONE] needs a reason: the
+  /// result is filtered, or [Action#run] authorizes parts one by one.
+  Permission permission(Context context);
+
+  /// The objects that the request concerns, as `kind:name` for the audit log, without values and
+  /// secrets. Empty if the path of the HTTP request names them.
+  default List<String> resources() {
+    return List.of();
+  }
+
+  /// False if the operation concerns only this server, and so also runs without a valid state.
+  default boolean usesState() {
+    return true;
+  }
+}

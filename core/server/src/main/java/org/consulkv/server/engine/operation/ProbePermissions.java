@@ -1,0 +1,114 @@
+package org.consulkv.server.engine.operation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.peer.ClusterMember;
+import org.consulkv.server.engine.peer.ClusterMembers;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.store.ProbeGuard;
+
+/// Decides who may direct the probes of keys: by binding a check, or by writing the value that it
+/// probes.
+///
+/// Threading: thread-safe.
+public final class ProbePermissions {
+  private static final int MAX_ATTEMPTS = 8;
+
+  private final ClusterMembers pool;
+
+  public ProbePermissions(ClusterMembers pool) {
+    this.pool = pool;
+  }
+
+  /// The servers are those of the pool, because clients can change the catalog.
+  ///
+  /// @param node see [OwnCheck#node]
+  public Permission toProbeFrom(String node) {
+    if (!node.equals(OwnCheck.SERVERS)) {
+      return Permission.of(Resource.NODE, Access.WRITE, node);
+    }
+    List<Permission> servers =
+        pool.members().stream()
+            .filter(member -> member.server().isPresent())
+            .filter(member ->
+                member.status() != ClusterMember.Status.LEFT
+                    && member.status() != ClusterMember.Status.REAPED)
+            .map(member -> Permission.of(Resource.NODE, Access.WRITE, member.name()))
+            .toList();
+    return (servers.isEmpty()
+            ? Permission.of(Resource.NODE, Access.WRITE)
+            : Permission.all(servers))
+        .deniedWith(
+            Denial.PHRASE + ": a check that the servers probe needs node:write on all servers");
+  }
+
+  /// Proposes a command again with the grants that [ProbeGuard] has found missing, if the caller
+  /// has the permissions. Other outcomes are returned as they are.
+  ///
+  /// @param denied decides the result if the caller lacks the permission for a key
+  /// @throws ApiException if a value cannot be probed
+  public CompletableFuture<Outcome> authorize(
+      Outcome outcome,
+      Authorizer caller,
+      Function<List<Ownership>, CompletableFuture<Outcome>> propose,
+      BiFunction<Key, Denial, Outcome> denied) {
+    return authorize(outcome, caller, propose, denied, List.of(), MAX_ATTEMPTS);
+  }
+
+  private CompletableFuture<Outcome> authorize(
+      Outcome outcome,
+      Authorizer caller,
+      Function<List<Ownership>, CompletableFuture<Outcome>> propose,
+      BiFunction<Key, Denial, Outcome> denied,
+      List<Ownership> granted,
+      int attempts) {
+    if (outcome instanceof ProbeGuard.InvalidValue(String message)) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, message);
+    }
+    if (!(outcome instanceof ProbeGuard.Unauthorized(var keys))) {
+      return CompletableFuture.completedFuture(outcome);
+    }
+    if (attempts == 0) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "nothing was changed: other requests keep binding the same keys");
+    }
+    List<Ownership> grants = new ArrayList<>(granted);
+    for (Map.Entry<String, Key> probe : keys.entrySet()) {
+      Optional<Denial> denial =
+          toWriteValue(caller, probe.getValue(), probe.getKey()).denial(caller);
+      if (denial.isPresent()) {
+        return CompletableFuture.completedFuture(denied.apply(probe.getValue(), denial.get()));
+      }
+      grants.add(Ownership.ofProbes(probe.getKey()));
+    }
+    return propose
+        .apply(grants)
+        .thenCompose(next -> authorize(next, caller, propose, denied, grants, attempts - 1));
+  }
+
+  private Permission toWriteValue(Authorizer caller, Key key, String node) {
+    String name = caller.allows(Resource.NODE, Access.READ, node) ? node : "the node of its check";
+    return toProbeFrom(node)
+        .deniedWith(
+            Denial.PHRASE
+                + ": the value of "
+                + key.text()
+                + " directs a probe, so changing it needs node:write on "
+                + (node.equals(OwnCheck.SERVERS) ? "all servers" : name));
+  }
+}

@@ -1,0 +1,32 @@
+package org.consulkv.server.engine.permission;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.engine.error.ApiException;
+
+/// Resolves tokens locally on servers, and through a server on client agents.
+public interface TokenSource {
+  /// Returns the permissions of a token as far as they are known here. Does not block.
+  ///
+  /// @param secret empty for none
+  /// @throws ApiException if there is no such token
+  ResolvedToken resolve(String secret);
+
+  /// As [#resolve], for a caller whose permissions can be resolved again.
+  default Caller authenticate(String secret, AuditTrail audit) {
+    return Caller.of(() -> resolve(secret), audit);
+  }
+
+  /// Completes when newer data may be available here, also after a failure; empty if there is no
+  /// other source.
+  Optional<CompletableFuture<Void>> refresh(String secret);
+
+  /// Completes with whether a server has reported within the time to live that the token exists.
+  /// Asks a server if necessary, and never fails.
+  CompletableFuture<Boolean> confirm(String secret);
+
+  /// Whether the token is known here to have expired. Does not wait for a server, but may ask one
+  /// so that later calls know.
+  boolean hasExpired(String secret);
+}

@@ -1,5 +1,0 @@
-/// Errors that are reported to clients.
-@NullMarked
-package org.consulkv.server.error;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package org.consulkv.server.filter;
-
-/// An invalid filter. The message is returned to the client.
-final class FilterException extends RuntimeException {
-  FilterException(String message) {
-    super(message);
-  }
-}

@@ -1,0 +1,134 @@
+package org.consulkv.server.keyvalue.keycheck;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.consulkv.ports.Clock;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.consulkv.state.radix.WatchSet;
+
+/// The deadlines of the TTL checks of keys during one leadership. A check gets its full TTL when it
+/// is first seen. Only results that change something are logged.
+///
+/// Threading: guarded by its own lock. Results are proposed under it, so that the log has a
+/// heartbeat and an expiry in the order in which they were decided.
+final class HeartbeatTimers {
+  private static final String EXPIRED = "TTL expired";
+  private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Clock clock;
+  private final ServerObserver observer;
+
+  /// By [BoundKey#ownId].
+  private final Map<String, Deadline> deadlines = new HashMap<>();
+
+  private static final class Deadline {
+    private long dueNanos;
+    private boolean used;
+    private CompletableFuture<?> lastReport = DONE;
+
+    Deadline(long dueNanos) {
+      this.dueNanos = dueNanos;
+    }
+
+    /// Whether no earlier report can still change the state.
+    boolean isSettled() {
+      return lastReport.state() == Future.State.SUCCESS;
+    }
+  }
+
+  HeartbeatTimers(
+      CommandProposer writes, Supplier<Snapshot> state, Clock clock, ServerObserver observer) {
+    this.writes = writes;
+    this.state = state;
+    this.clock = clock;
+    this.observer = observer;
+  }
+
+  /// Restarts the TTL, and completes when the state has this result.
+  synchronized CompletableFuture<?> heartbeat(
+      BoundKey bound, OwnCheck own, String status, String output) {
+    Deadline deadline = deadline(bound, own);
+    deadline.dueNanos = clock.nanos() + own.ttl().toNanos();
+    var result = new CheckResult(bound.ownId(), status, output);
+    if (!deadline.isSettled() || !KeyCheckOperations.isStored(state.get(), bound, result)) {
+      deadline.lastReport =
+          writes.propose(new ExtendedKvCommand.Report(own.node(), List.of(result)));
+    }
+    return deadline.lastReport;
+  }
+
+  /// Makes those of these keys' checks critical whose TTL has passed.
+  ///
+  /// @param next receives the deadlines of the others
+  synchronized CompletableFuture<?> expire(List<BoundKey> keys, LongConsumer next) {
+    Map<String, List<BoundKey>> expired = new TreeMap<>();
+    for (BoundKey bound : keys) {
+      OwnCheck own = Objects.requireNonNull(bound.binding().own());
+      Deadline deadline = deadline(bound, own);
+      if (deadline.dueNanos - clock.nanos() > 0) {
+        next.accept(deadline.dueNanos);
+      } else if (!deadline.isSettled()
+          || !KeyCheckOperations.hasReported(state.get(), bound.key(), Check.CRITICAL)) {
+        expired.computeIfAbsent(own.node(), _ -> new ArrayList<>()).add(bound);
+      }
+    }
+    List<CompletableFuture<?>> reports = new ArrayList<>();
+    expired.forEach((node, ofNode) -> reports.add(reportExpired(node, ofNode)));
+    return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new));
+  }
+
+  private CompletableFuture<?> reportExpired(String node, List<BoundKey> keys) {
+    List<CheckResult> results =
+        keys.stream().map(key -> new CheckResult(key.ownId(), Check.CRITICAL, EXPIRED)).toList();
+    CompletableFuture<Outcome> report =
+        writes.proposeAsLeader(new ExtendedKvCommand.Report(node, results));
+    keys.forEach(key -> Objects.requireNonNull(deadlines.get(key.ownId())).lastReport = report);
+    return report.thenRun(
+        () -> keys.forEach(_ -> observer.started(ServerObserver.Operation.EXPIRE_KEY_CHECK).run()));
+  }
+
+  /// Removes the deadlines of checks that were not seen since the last call.
+  synchronized void removeUnused() {
+    deadlines.values().removeIf(deadline -> !deadline.used);
+    deadlines.values().forEach(deadline -> deadline.used = false);
+  }
+
+  private Deadline deadline(BoundKey bound, OwnCheck own) {
+    Deadline deadline =
+        deadlines.computeIfAbsent(
+            bound.ownId(), _ -> new Deadline(clock.nanos() + firstTtl(bound, own).toNanos()));
+    deadline.used = true;
+    return deadline;
+  }
+
+  private Duration firstTtl(BoundKey bound, OwnCheck own) {
+    boolean reported =
+        state
+            .get()
+            .first(BindingTables.STATUS_ID, bound.key(), WatchSet.NONE)
+            .filter(BindingTables.OwnStatus::reported)
+            .isPresent();
+    return reported ? own.ttl() : Collections.max(List.of(own.ttl(), own.gracePeriod()));
+  }
+}

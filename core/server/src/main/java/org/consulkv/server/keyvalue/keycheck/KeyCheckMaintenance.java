@@ -1,0 +1,296 @@
+package org.consulkv.server.keyvalue.keycheck;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Gatherers;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.health.KeyFailure;
+import org.consulkv.state.health.KeyHealthApply;
+import org.consulkv.state.health.KeyHealthCommand;
+import org.consulkv.state.health.KeyHealthReader;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leader's work on keys with health: makes TTL checks critical, and deletes keys that have
+/// been critical for their `DeleteAfter`. Both are measured with the monotonic clock, and start
+/// again on a new leader.
+///
+/// A round visits the keys that have such a time, and no others. It runs after a change of health
+/// and at the next deadline, and never while there are no such keys.
+///
+/// Threading: [#start] and [#stop] are called one at a time; [#heartbeat] by any thread.
+public final class KeyCheckMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyCheckMaintenance.class);
+
+  private static final String TASK = "key_check_maintenance";
+
+  /// The keys of one step of a round. It bounds the time of a task, and the size of its commands.
+  private static final int STEP_KEYS = 200;
+
+  private static final int STEP_KEY_BYTES = 256 * 1024;
+
+  /// The failures of one key that are timed: those that end first. It bounds the memory for a key.
+  private static final int TIMED_FAILURES = 4;
+
+  /// The pause after a round grows with its keys, which bounds the share of a core that it takes.
+  private static final Duration PAUSE_PER_KEY = Duration.ofNanos(50_000);
+
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+
+  private final CommandProposer writes;
+  private final Supplier<Snapshot> state;
+  private final Clock clock;
+  private final Timers timers;
+  private final ServerObserver observer;
+  private final KeyHealthLog healthLog;
+  private volatile @Nullable Term term;
+
+  public KeyCheckMaintenance(
+      CommandProposer writes,
+      Supplier<Snapshot> state,
+      Clock clock,
+      Timers timers,
+      ServerObserver observer) {
+    this.writes = writes;
+    this.state = state;
+    this.clock = clock;
+    this.timers = timers;
+    this.observer = observer;
+    healthLog = new KeyHealthLog(state, timers, LOG);
+  }
+
+  /// Starts when this server becomes the leader.
+  public void start() {
+    stop();
+    Term started = new Term();
+    term = started;
+    started.task.start();
+    healthLog.start();
+  }
+
+  public void stop() {
+    healthLog.stop();
+    Term ended = term;
+    term = null;
+    if (ended != null) {
+      ended.task.close();
+    }
+  }
+
+  /// As [HeartbeatTimers#heartbeat]. Between two leaders no deadline is kept, because the next one
+  /// grants a full TTL.
+  CompletableFuture<?> heartbeat(BoundKey bound, OwnCheck own, String status, String output) {
+    return Objects.requireNonNullElseGet(term, Term::new)
+        .heartbeats
+        .heartbeat(bound, own, status, output);
+  }
+
+  /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It
+  /// visits all timed keys on the calling thread.
+  public CompletableFuture<?> expireChecks() {
+    Term current = term;
+    if (current == null) {
+      return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
+    }
+    return CompletableFuture.allOf(
+        state.get().everything(BindingTables.TIMED, WatchSet.NONE).toList().stream()
+            .filter(BoundKey::hasTtlCheck)
+            .gather(Gatherers.windowFixed(STEP_KEYS))
+            .map(keys -> current.heartbeats.expire(keys, _ -> {}))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /// The state of one leadership.
+  ///
+  /// Threading: one step of one round runs at a time, on any thread.
+  private final class Term {
+    private final HeartbeatTimers heartbeats = new HeartbeatTimers(writes, state, clock, observer);
+
+    /// When each of the failures that the last round found was first seen.
+    private volatile Map<KeyFailure, Long> firstSeenNanos = Map.of();
+
+    private volatile boolean failing;
+    private final PeriodicTask task =
+        new PeriodicTask(TASK, timers, Backoff.EVERY_SECOND, this::step);
+
+    /// Continues the round. A step that does not set it, or throws, is followed by a new round.
+    private volatile PeriodicTask.@Nullable Work next;
+
+    private CompletableFuture<Duration> step(PeriodicTask.Round turn) {
+      PeriodicTask.Work step = next;
+      next = null;
+      return step == null ? new Round(this).step(turn) : step.run(turn);
+    }
+  }
+
+  /// One visit of all timed keys in a snapshot.
+  ///
+  /// Threading: as [Term].
+  private final class Round {
+    private final Term term;
+    private final Snapshot snapshot = state.get();
+    private final WatchSet watches = new WatchSet();
+    private final TreeScan<BoundKey> rows = snapshot.everything(BindingTables.TIMED, watches);
+    private final KeyHealthReader reader = KeyHealthReader.of(snapshot, WatchSet.NONE);
+    private final Map<KeyFailure, Long> firstSeenNanos = new HashMap<>();
+    private OptionalLong dueNanos = OptionalLong.empty();
+    private int keys;
+    private boolean deletes;
+    private boolean failed;
+
+    Round(Term term) {
+      this.term = term;
+    }
+
+    CompletableFuture<Duration> step(PeriodicTask.Round turn) {
+      List<BoundKey> batch = nextKeys();
+      if (batch.isEmpty()) {
+        return end(turn);
+      }
+      keys += batch.size();
+      List<BoundKey> withTtl = batch.stream().filter(BoundKey::hasTtlCheck).toList();
+      return CompletableFuture.allOf(
+              term.heartbeats.expire(withTtl, this::dueAt), deleteFailed(batch))
+          .handle((_, failure) -> {
+            if (failure != null && turn.isCurrent()) {
+              failed(failure);
+            }
+            term.next = this::step;
+            return Duration.ZERO;
+          });
+    }
+
+    private List<BoundKey> nextKeys() {
+      List<BoundKey> batch = new ArrayList<>();
+      long bytes = 0;
+      while (batch.size() < STEP_KEYS && bytes < STEP_KEY_BYTES) {
+        BoundKey bound = rows.next();
+        if (bound == null) {
+          break;
+        }
+        batch.add(bound);
+        bytes += bound.key().encoded().length();
+      }
+      return batch;
+    }
+
+    private CompletableFuture<?> deleteFailed(List<BoundKey> batch) {
+      List<KeyFailure> due = new ArrayList<>();
+      for (BoundKey bound : batch) {
+        if (!bound.binding().deleteAfter().isZero()) {
+          deletes = true;
+          dueFailure(bound).ifPresent(due::add);
+        }
+      }
+      return due.isEmpty()
+          ? CompletableFuture.completedFuture(null)
+          : writes
+              .proposeAsLeader(new KeyHealthCommand.DeleteFailed(due))
+              .thenAccept(this::deleted);
+    }
+
+    private Optional<KeyFailure> dueFailure(BoundKey bound) {
+      long nowNanos = clock.nanos();
+      ToLongFunction<KeyFailure> sinceNanos = it -> term.firstSeenNanos.getOrDefault(it, nowNanos);
+      ToLongFunction<KeyFailure> leftNanos =
+          it -> sinceNanos.applyAsLong(it) - nowNanos + it.limit(bound.binding()).toNanos();
+      List<KeyFailure> failures =
+          KeyFailure.of(snapshot, bound, reader.health(bound)).stream()
+              .sorted(Comparator.comparingLong(leftNanos))
+              .limit(TIMED_FAILURES)
+              .toList();
+      KeyFailure due = null;
+      for (KeyFailure failure : failures) {
+        firstSeenNanos.put(failure, sinceNanos.applyAsLong(failure));
+        long left = leftNanos.applyAsLong(failure);
+        if (left <= 0) {
+          due = failure;
+        } else {
+          dueAt(nowNanos + left);
+        }
+      }
+      return Optional.ofNullable(due);
+    }
+
+    private void deleted(Outcome outcome) {
+      if (outcome instanceof KeyHealthApply.Deleted(int count) && count > 0) {
+        LOG.atInfo().addKeyValue("keys", count).log("deleted keys that were critical for too long");
+        for (int i = 0; i < count; i++) {
+          observer.started(ServerObserver.Operation.DELETE_CRITICAL_KEY).run();
+        }
+      }
+    }
+
+    private void dueAt(long nanos) {
+      if (dueNanos.isEmpty() || nanos - dueNanos.getAsLong() < 0) {
+        dueNanos = OptionalLong.of(nanos);
+      }
+    }
+
+    private void failed(Throwable failure) {
+      timers.taskFailed(TASK, AsyncErrors.cause(failure));
+      if (!failed && !term.failing) {
+        LOG.atWarn()
+            .addKeyValue("error", LogErrors.translate(failure).getMessage())
+            .log("failed to expire checks of keys or to delete critical keys, will retry");
+      }
+      failed = true;
+      dueAt(clock.nanos());
+    }
+
+    private CompletableFuture<Duration> end(PeriodicTask.Round turn) {
+      term.firstSeenNanos = firstSeenNanos;
+      term.failing = failed;
+      term.heartbeats.removeUnused();
+      if (keys == 0) {
+        return await(turn);
+      }
+      var _ = snapshot.everything(BindingTables.STATUS_ID, watches);
+      if (deletes) {
+        var _ = snapshot.everything(BindingTables.OUTPUT_ID, watches);
+        var _ = snapshot.everything(CatalogTables.CHECK_ID, watches);
+        var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);
+      }
+      Duration pause = Collections.max(List.of(MIN_PAUSE, Durations.multiply(PAUSE_PER_KEY, keys)));
+      term.next = this::await;
+      return CompletableFuture.completedFuture(pause);
+    }
+
+    /// Starts the next round after a change or at the deadline, whichever is first.
+    private CompletableFuture<Duration> await(PeriodicTask.Round turn) {
+      turn.onEnd(watches.onChange(turn::endPause)::cancel);
+      return CompletableFuture.completedFuture(
+          dueNanos.isPresent()
+              ? Duration.ofNanos(dueNanos.getAsLong() - clock.nanos())
+              : PeriodicTask.UNTIL_WOKEN);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package org.consulkv.server.keyvalue.kv;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonType;
+import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvDetails;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.session.SessionId;
+import org.jspecify.annotations.Nullable;
+
+/// Writes keys and entries as JSON. This is the hot path of the benchmark of reads, so it is
+/// written by hand; [KvMappings] describes the same JSON.
+public final class KvJson {
+  private static final SerializedString LOCK_INDEX = new SerializedString("LockIndex");
+  private static final SerializedString KEY = new SerializedString("Key");
+  private static final SerializedString FLAGS = new SerializedString("Flags");
+  private static final SerializedString VALUE = new SerializedString("Value");
+  private static final SerializedString SESSION = new SerializedString("Session");
+  private static final SerializedString CREATE_INDEX = new SerializedString("CreateIndex");
+  private static final SerializedString MODIFY_INDEX = new SerializedString("ModifyIndex");
+
+  /// Each byte of a key that is not valid UTF-8 is replaced.
+  static final JsonType<byte[]> KEY_TYPE =
+      new JsonType.Custom<>(
+          JsonTypes.TEXT, Json::text, (in, name) -> Bytes.utf8(in.text(name)).shared());
+
+  private KvJson() {}
+
+  public static void entries(JsonGenerator json, List<KvEntry> entries) throws IOException {
+    json.writeStartArray();
+    for (KvEntry entry : entries) {
+      entry(json, entry);
+    }
+    json.writeEndArray();
+  }
+
+  /// Writes one entry. An empty value is written as `null`.
+  public static void entry(JsonGenerator json, KvEntry entry) throws IOException {
+    entry(json, entry, KvDetails.NONE, null);
+  }
+
+  /// Writes one entry with those details that it has.
+  public static void entry(
+      JsonGenerator json, KvEntry entry, KvDetails details, @Nullable HealthReport health)
+      throws IOException {
+    json.writeStartObject();
+    fields(json, entry);
+    if (!details.ttl().isZero()) {
+      json.writeStringField("TTL", GoDuration.format(details.ttl()));
+      json.writeStringField(
+          "ExpiresIn", GoDuration.format(Duration.ofMillis(details.expiresIn().toMillis())));
+    }
+    if (details.fence() != 0) {
+      json.writeNumberField("Fence", details.fence());
+    }
+    if (health != null) {
+      json.writeFieldName("Health");
+      KeyHealthJson.BRIEF.write(json, health);
+    }
+    json.writeEndObject();
+  }
+
+  /// Writes the fields of an entry into the current object.
+  public static void fields(JsonGenerator json, KvEntry entry) throws IOException {
+    json.writeFieldName(LOCK_INDEX);
+    json.writeNumber(entry.lockIndex());
+    json.writeFieldName(KEY);
+    Json.text(json, entry.key().encoded().shared());
+    json.writeFieldName(FLAGS);
+    Json.unsigned(json, entry.flags());
+    json.writeFieldName(VALUE);
+    byte[] value = entry.value().shared();
+    if (value.length == 0) {
+      json.writeNull();
+    } else {
+      json.writeBinary(value);
+    }
+    SessionId holder = entry.holder();
+    if (holder != null) {
+      json.writeFieldName(SESSION);
+      json.writeString(holder.text());
+    }
+    json.writeFieldName(CREATE_INDEX);
+    json.writeNumber(entry.createIndex());
+    json.writeFieldName(MODIFY_INDEX);
+    json.writeNumber(entry.modifyIndex());
+  }
+
+  public static void keys(JsonGenerator json, List<Key> keys) throws IOException {
+    json.writeStartArray();
+    for (Key key : keys) {
+      Json.text(json, key.encoded().shared());
+    }
+    json.writeEndArray();
+  }
+}

@@ -1,0 +1,188 @@
+package org.consulkv.server.keyvalue.kv;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryUnavailableException;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+
+/// The operations that read keys. [KvListPage] and [KvChanges] have files of their own.
+public final class KvReads {
+  private KvReads() {}
+
+  public interface OfKey<T> extends Read<T> {
+    Key key();
+
+    @Override
+    default void validate() {
+      KvPermissions.requireName(key());
+    }
+
+    @Override
+    default Permission permission(Context context) {
+      return Permission.of(Access.READ, key());
+    }
+
+    @Override
+    default ResultFilter<T> filter() {
+      return ResultFilter.none();
+    }
+  }
+
+  /// One entry.
+  public record Get(Key key) implements OfKey<Optional<KvEntry>> {
+    @Override
+    public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
+      return KvQueries.get(context.snapshot(), context.watches(), key);
+    }
+  }
+
+  /// One entry, unless one of its checks does not pass.
+  public record GetPassing(Key key) implements OfKey<Optional<KvEntry>> {
+    @Override
+    public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
+      VisibleHealth health = VisibleHealth.ofOneKey(context);
+      return health.indexed(
+          new Get(key).evaluate(context).map(entry -> entry.filter(_ -> health.isPassing(key))));
+    }
+  }
+
+  /// One entry with its expiry, fencing number and health.
+  ///
+  /// @param passing whether an entry is left out unless its checks all pass
+  public record GetDetails(Key key, boolean passing) implements OfKey<KvPage> {
+    @Override
+    public Indexed<KvPage> evaluate(ReadContext context) {
+      VisibleHealth health = VisibleHealth.ofOneKey(context);
+      return health.indexed(
+          find(context, key, passing)
+              .map(found -> KvPage.Entries.withDetails(found, context.snapshot(), health, null)));
+    }
+
+    @Override
+    public ResultFilter<KvPage> filter() {
+      return HealthVisibility.BRIEF.whileReading();
+    }
+  }
+
+  /// The health of one key.
+  ///
+  /// @param passing as for [GetDetails]
+  public record GetHealth(Key key, boolean passing) implements OfKey<KvPage> {
+    @Override
+    public Indexed<KvPage> evaluate(ReadContext context) {
+      VisibleHealth health = VisibleHealth.ofOneKey(context);
+      return health.indexed(
+          find(context, key, passing)
+              .map(found ->
+                  new KvPage.Reports(found.stream().map(_ -> health.full(key)).toList(), null)));
+    }
+
+    @Override
+    public ResultFilter<KvPage> filter() {
+      return HealthVisibility.FULL.whileReading();
+    }
+  }
+
+  private static Indexed<List<KvEntry>> find(ReadContext context, Key key, boolean passing) {
+    Read<Optional<KvEntry>> read = passing ? new GetPassing(key) : new Get(key);
+    return read.evaluate(context).map(entry -> entry.stream().toList());
+  }
+
+  /// One entry as it was at a point of the history.
+  public record GetPast(Key key, HistoryPoint at) implements OfKey<Optional<KvEntry>> {
+    @Override
+    public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
+      return fromHistory(
+          context, key, state -> HistoryQueries.get(state, key, HistoryQueries.indexOf(state, at)));
+    }
+  }
+
+  /// The versions of one key, the latest first.
+  public record Versions(Key key, int limit) implements OfKey<List<HistoryQueries.Version>> {
+    @Override
+    public Indexed<List<HistoryQueries.Version>> evaluate(ReadContext context) {
+      return fromHistory(context, key, state -> HistoryQueries.versions(state, key, limit));
+    }
+  }
+
+  private static <T> Indexed<T> fromHistory(
+      ReadContext context, Key key, Function<Snapshot, T> read) {
+    try {
+      return new Get(key).evaluate(context).map(_ -> read.apply(context.snapshot()));
+    } catch (HistoryUnavailableException e) {
+      throw HistoryErrors.of(e.reason(), context.snapshot());
+    }
+  }
+
+  /// All entries with a prefix.
+  public record Entries(Key prefix) implements Read<List<KvEntry>> {
+    private static final ResultFilter<List<KvEntry>> READABLE =
+        ResultFilter.each(
+            (caller, entry) -> caller.allows(Resource.KEY, Access.READ, entry.key().encoded()),
+            Resource.KEY);
+
+    @Override
+    public Permission permission(Context context) {
+      return KvPermissions.list(context, prefix);
+    }
+
+    @Override
+    public Indexed<List<KvEntry>> evaluate(ReadContext context) {
+      return KvQueries.list(context.snapshot(), context.watches(), prefix);
+    }
+
+    @Override
+    public ResultFilter<List<KvEntry>> filter() {
+      return READABLE;
+    }
+  }
+
+  /// The keys with a prefix, each up to the first separator after the prefix.
+  public record Keys(Key prefix, Optional<Bytes> separator) implements Read<List<Key>> {
+    @Override
+    public Permission permission(Context context) {
+      return KvPermissions.list(context, prefix);
+    }
+
+    @Override
+    public Indexed<List<Key>> evaluate(ReadContext context) {
+      Authorizer caller = context.authorizer();
+      if (!context.isRestricted()) {
+        return KvQueries.keys(context.snapshot(), context.watches(), prefix, separator);
+      }
+      return KvQueries.keys(
+          context.snapshot(),
+          context.watches(),
+          prefix,
+          separator,
+          key -> {
+            boolean readable = caller.allows(Resource.KEY, Access.READ, key.encoded());
+            if (!readable) {
+              context.reportHidden();
+            }
+            return readable;
+          });
+    }
+
+    @Override
+    public ResultFilter<List<Key>> filter() {
+      return KvPermissions.whileReading();
+    }
+  }
+}

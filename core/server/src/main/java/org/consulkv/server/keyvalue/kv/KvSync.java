@@ -1,0 +1,74 @@
+package org.consulkv.server.keyvalue.kv;
+
+import java.io.InputStream;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.Bytes;
+import org.consulkv.ports.MemoryBudget;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.kv.SyncCommand.Edit;
+
+/// Writes and deletes keys under a prefix at one index (ADR 0515). Nothing is proposed before the
+/// whole body is received, valid and permitted.
+///
+/// @param expectedIndex the index of the list of the prefix, which must not have changed since
+/// @param message for the history; may be empty
+/// @param body as [SyncBody] reads it; is closed at the end
+/// @param maxValueBytes `limits.kv_max_value_size`
+public record KvSync(
+    Key prefix, OptionalLong expectedIndex, String message, InputStream body, long maxValueBytes)
+    implements Action<KvOutcome.Synced> {
+  /// Needed before the body is read. Each key in it then needs its own permission.
+  public static final Permission ANY_KEY = Permission.any(Resource.KEY, Access.WRITE);
+
+  private static final int MAX_MESSAGE_BYTES = 1024;
+
+  /// Apply looks up every beginning of the prefix.
+  private static final int MAX_PREFIX_BYTES = 4096;
+
+  @Override
+  public void validate() {
+    if (prefix.encoded().length() > MAX_PREFIX_BYTES) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "The prefix is longer than " + MAX_PREFIX_BYTES + " bytes");
+    }
+    if (Bytes.utf8(message).length() > MAX_MESSAGE_BYTES) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST, "The message is longer than " + MAX_MESSAGE_BYTES + " bytes");
+    }
+  }
+
+  /// The comparison reveals as much as the index of the list.
+  @Override
+  public Permission permission(Context context) {
+    return expectedIndex.isPresent() ? ANY_KEY.and(KvPermissions.list(context, prefix)) : ANY_KEY;
+  }
+
+  @Override
+  public CompletableFuture<KvOutcome.Synced> run(Context context) {
+    return CompletableFuture.supplyAsync(() -> runBlocking(context), Thread::startVirtualThread);
+  }
+
+  private KvOutcome.Synced runBlocking(Context context) {
+    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
+    try {
+      List<Edit> edits = SyncBody.read(body, prefix, maxValueBytes, memory);
+      // The client decides how long the upload takes, and its token may be gone by now.
+      Caller caller = context.caller().current();
+      edits.forEach(edit -> caller.require(Permission.of(Access.WRITE, edit.key())));
+      return context.component(SyncProposer.class).commit(context, this, edits);
+    } finally {
+      memory.end();
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package org.consulkv.server.keyvalue.kv;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.state.Command;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.history.HistoryOutcome;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvOutcome;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The operations that write keys. Lock delays depend on the leader's clock and are decided here;
+/// everything else when the command is applied. A result of false is a refusal that changed
+/// nothing.
+public final class KvWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(KvWrites.class);
+
+  private KvWrites() {}
+
+  /// Writes one key, or all with a prefix.
+  public interface OfKey<R> extends Action<R> {
+    Key key();
+
+    default boolean recurse() {
+      return false;
+    }
+
+    @Override
+    default void validate() {
+      if (!recurse()) {
+        KvPermissions.requireName(key());
+      }
+    }
+
+    @Override
+    default Permission permission(Context context) {
+      return KvPermissions.write(key(), recurse());
+    }
+  }
+
+  /// Sets a value, with or without a comparison or a lock.
+  ///
+  /// @param ttl zero for none
+  /// @param reportsFence whether the outcome of a lock has its fencing number; always with a TTL
+  /// @param binding null to keep the checks that the key has
+  public record Put(
+      KvCommand.ValueWrite write, Duration ttl, boolean reportsFence, @Nullable Binding binding)
+      implements OfKey<KvOutcome> {
+    public Put(KvCommand.ValueWrite write) {
+      this(write, Duration.ZERO, false, null);
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      Permission key = KvPermissions.write(key(), false);
+      return binding == null ? key : key.and(toBind(context, binding));
+    }
+
+    @Override
+    public Key key() {
+      return write.key();
+    }
+
+    @Override
+    public CompletableFuture<KvOutcome> run(Context context) {
+      if (write instanceof KvCommand.Lock && context.component(LockDelays.class).isActive(key())) {
+        return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
+      }
+      boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
+      Binding stored = binding == null ? null : confined(context, binding);
+      return context
+          .propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored))
+          .thenApply(KvWrites::checked);
+    }
+  }
+
+  /// Replaces the checks of a key that exists.
+  public record Bind(Key key, Binding binding) implements OfKey<Boolean> {
+    @Override
+    public Permission permission(Context context) {
+      return KvPermissions.write(key, false).and(toBind(context, binding));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, new ExtendedKvCommand.Bind(key, confined(context, binding)));
+    }
+  }
+
+  /// Deletes a key, or all keys with this prefix.
+  public record Delete(Key key, boolean recurse) implements OfKey<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      if (!recurse) {
+        return done(context, new KvCommand.Delete(key));
+      }
+      return done(context, new KvCommand.DeleteTree(key)).thenCompose(context::afterSettling);
+    }
+  }
+
+  /// Deletes a key if it has this ModifyIndex.
+  public record DeleteCas(Key key, long expectedIndex) implements OfKey<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, new KvCommand.DeleteCas(key, expectedIndex));
+    }
+  }
+
+  /// Restarts the TTL of a key.
+  ///
+  /// @param ttl zero for the one that the key has
+  public record Renew(Key key, Duration ttl) implements OfKey<Boolean> {
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      return done(context, new ExtendedKvCommand.Renew(key, ttl));
+    }
+  }
+
+  /// Gives a key, or all keys with this prefix, the state of a point of the history.
+  ///
+  /// @param unchangedSince the index of a [RollbackPreview] that must still be true; 0 for none
+  public record Rollback(Key key, boolean recurse, HistoryPoint point, long unchangedSince)
+      implements OfKey<HistoryOutcome.Restored> {
+    @Override
+    public CompletableFuture<HistoryOutcome.Restored> run(Context context) {
+      // Which checks come back is known only when the command is applied.
+      boolean startsChecks = context.caller().authorizer().allows(Resource.NODE, Access.WRITE);
+      return context
+          .propose(new HistoryCommand.Rollback(key, recurse, point, startsChecks, unchangedSince))
+          .thenApply(outcome ->
+              switch (outcome) {
+                case HistoryOutcome.Restored restored -> restored;
+                case HistoryOutcome.Conflict _ ->
+                    throw new ApiException(
+                        ErrorKind.CONFLICT,
+                        "Nothing was rolled back: a key has changed since the preview");
+                case HistoryOutcome.Unavailable(var reason) ->
+                    throw HistoryErrors.of(reason, context.snapshot());
+                default ->
+                    throw new IllegalStateException("unexpected outcome of a rollback: " + outcome);
+              });
+    }
+  }
+
+  /// Drops the former values of a key. This destroys evidence, so it is logged even where the audit
+  /// log is off, and before its outcome can become unknown.
+  public record Purge(Key key) implements OfKey<Boolean> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Access.WRITE, key)
+          .and(
+              Permission.OPERATOR_WRITE.deniedWith(
+                  Denial.PHRASE + ": Missing operator:write permissions"));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      LOG.atWarn()
+          .addKeyValue("key", key.text())
+          .addKeyValue("accessor", context.caller().accessor())
+          .log("purging the former values of a key");
+      return context.propose(new HistoryCommand.Purge(key)).thenApply(_ -> true);
+    }
+  }
+
+  private static Permission toBind(Context context, Binding binding) {
+    return KvPermissions.bind(
+        context.snapshot(), context.component(ProbePermissions.class), binding);
+  }
+
+  private static Binding confined(Context context, Binding binding) {
+    return KvPermissions.confined(context.caller().authorizer(), context.snapshot(), binding);
+  }
+
+  private static CompletableFuture<Boolean> done(Context context, Command command) {
+    return context
+        .propose(command)
+        .thenApply(outcome -> !(checked(outcome) instanceof KvOutcome.Refused));
+  }
+
+  private static KvOutcome checked(Outcome outcome) {
+    return switch (outcome) {
+      case KvOutcome known -> known;
+      case Outcome.Failed failed ->
+          throw new ApiException(ErrorKind.REFUSED, "raft apply failed: " + failed.message());
+      default ->
+          throw new IllegalStateException("unexpected outcome of a key-value command: " + outcome);
+    };
+  }
+}

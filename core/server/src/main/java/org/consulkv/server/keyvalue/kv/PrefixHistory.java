@@ -1,0 +1,52 @@
+package org.consulkv.server.keyvalue.kv;
+
+import java.util.List;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryQueries.KeyVersion;
+import org.consulkv.state.history.HistoryUnavailableException;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvQueries;
+
+/// The latest changes of the readable keys with a prefix.
+public record PrefixHistory(Key prefix, int limit) implements Read<List<KeyVersion>> {
+  @Override
+  public Permission permission(Context context) {
+    return KvPermissions.list(context, prefix);
+  }
+
+  @Override
+  public Indexed<List<KeyVersion>> evaluate(ReadContext context) {
+    Authorizer caller = context.authorizer();
+    // Depends on the rules alone. Otherwise it would reveal that a hidden key has existed.
+    if (!Permission.under(Access.READ, prefix).isGrantedBy(caller)) {
+      context.reportHidden();
+    }
+    Snapshot snapshot = context.snapshot();
+    try {
+      return snapshot.indexed(
+          KvQueries.watch(snapshot, context.watches(), prefix),
+          HistoryQueries.changesUnder(
+              snapshot,
+              prefix,
+              key -> caller.allows(Resource.KEY, Access.READ, key.encoded()),
+              limit));
+    } catch (HistoryUnavailableException e) {
+      throw HistoryErrors.of(e.reason(), context.snapshot());
+    }
+  }
+
+  @Override
+  public ResultFilter<List<KeyVersion>> filter() {
+    return KvPermissions.whileReading();
+  }
+}

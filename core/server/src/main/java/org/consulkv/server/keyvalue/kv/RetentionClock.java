@@ -1,0 +1,46 @@
+package org.consulkv.server.keyvalue.kv;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.Clock;
+
+/// The time by which old changes are dropped. It follows the wall clock, but ignores a jump forward
+/// until that has lasted for the retention time, so that a wrong clock cannot erase the history.
+///
+/// Threading: guarded by its own lock.
+final class RetentionClock {
+  private final Clock clock;
+
+  /// The accepted difference between the wall clock and the monotonic clock.
+  private long offsetMillis;
+
+  /// The least difference since `windowStartMillis`, which is a monotonic time.
+  private long leastOffsetMillis;
+
+  private long windowStartMillis;
+
+  RetentionClock(Clock clock) {
+    this.clock = clock;
+    windowStartMillis = monotonicMillis();
+    offsetMillis = clock.now().toEpochMilli() - windowStartMillis;
+    leastOffsetMillis = offsetMillis;
+  }
+
+  /// Milliseconds since 1970; never later than the wall clock.
+  synchronized long nowMillis(Duration retention) {
+    long monotonic = monotonicMillis();
+    long current = clock.now().toEpochMilli() - monotonic;
+    leastOffsetMillis = Math.min(leastOffsetMillis, current);
+    if (leastOffsetMillis <= offsetMillis
+        || monotonic - windowStartMillis >= retention.toMillis()) {
+      offsetMillis = leastOffsetMillis;
+      leastOffsetMillis = current;
+      windowStartMillis = monotonic;
+    }
+    return monotonic + offsetMillis;
+  }
+
+  private long monotonicMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanos());
+  }
+}

@@ -1,0 +1,140 @@
+package org.consulkv.server.keyvalue.kv;
+
+import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
+import static org.consulkv.server.format.json.JsonTypes.BASE64;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.UNSIGNED;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryUnavailableException;
+import org.consulkv.state.history.RollbackPlan;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what a rollback would change. It is never filtered, because a part would mislead.
+public record RollbackPreview(Key key, boolean recurse, HistoryPoint point)
+    implements Read<RollbackPreview.Result> {
+  private static final int MAX_CHANGES = 100;
+  private static final long MAX_VALUE_BYTES = 2L << 20;
+
+  /// The change of one key. Values and flags are empty and 0 where the key does not exist.
+  public record Change(
+      Key key,
+      String change,
+      Bytes oldValue,
+      Bytes value,
+      long oldFlags,
+      long flags,
+      Duration oldTtl,
+      Duration ttl,
+      boolean locked,
+      boolean restoresChecks,
+      boolean valuesOmitted) {
+    static final JsonMapping<Change> JSON =
+        JsonMapping.of(Change.class)
+            .computed("Key", TEXT, row -> row.key.text())
+            .field("Change")
+            .computed("OldValue", BASE64, Change::oldValue)
+            .computed("Value", BASE64, Change::value)
+            .computed("OldFlags", UNSIGNED, Change::oldFlags)
+            .computed("Flags", UNSIGNED, Change::flags)
+            .field("OldTTL", OMIT_EMPTY)
+            .field("TTL", OMIT_EMPTY)
+            .field("Locked", OMIT_EMPTY)
+            .field("RestoresChecks", OMIT_EMPTY)
+            .field("ValuesOmitted", OMIT_EMPTY);
+  }
+
+  /// The counts of all changes, and the first of them.
+  ///
+  /// @param at the index whose state is restored
+  /// @param index that of the compared state
+  /// @param locked the number of changed keys that a session has locked
+  public record Result(
+      long at, long index, int written, int deleted, int locked, List<Change> changes) {
+    public static final JsonMapping<Result> JSON =
+        JsonMapping.of(Result.class)
+            .field("At")
+            .field("Index")
+            .field("Written")
+            .field("Deleted")
+            .field("Locked")
+            .field("Changes", Change.JSON.list());
+  }
+
+  @Override
+  public Permission permission(Context context) {
+    Permission read = KvPermissions.read(key, recurse);
+    return recurse ? read.and(KvPermissions.list(context, key)) : read;
+  }
+
+  @Override
+  public ResultFilter<Result> filter() {
+    return ResultFilter.none();
+  }
+
+  @Override
+  public Indexed<Result> evaluate(ReadContext context) {
+    Snapshot state = context.snapshot();
+    RollbackPlan plan;
+    try {
+      plan = RollbackPlan.of(state, key, recurse, point);
+    } catch (HistoryUnavailableException e) {
+      throw HistoryErrors.of(e.reason(), context.snapshot());
+    }
+    return state.indexed(
+        KvQueries.watch(state, context.watches(), key),
+        new Result(
+            plan.index(),
+            state.index(),
+            plan.written(),
+            plan.deleted(),
+            plan.locked(),
+            first(state, plan)));
+  }
+
+  private static List<Change> first(Snapshot state, RollbackPlan plan) {
+    List<Change> changes = new ArrayList<>();
+    long room = MAX_VALUE_BYTES;
+    for (RollbackPlan.Step step : plan.steps().stream().limit(MAX_CHANGES).toList()) {
+      KvEntry current = step.current();
+      KvEntry past = step.past();
+      long bytes = (long) valueOf(current).length() + valueOf(past).length();
+      boolean fits = bytes <= room;
+      room -= fits ? bytes : 0;
+      changes.add(
+          new Change(
+              step.key(),
+              past == null ? "deleted" : current == null ? "created" : "updated",
+              valueOf(fits ? current : null),
+              valueOf(fits ? past : null),
+              current == null ? 0 : current.flags(),
+              past == null ? 0 : past.flags(),
+              KvQueries.details(state, step.key()).ttl(),
+              step.ttl(),
+              step.isLocked(),
+              step.binding() != null && !step.binding().equals(Binding.NONE),
+              !fits));
+    }
+    return changes;
+  }
+
+  private static Bytes valueOf(@Nullable KvEntry entry) {
+    return entry == null ? Bytes.EMPTY : entry.value();
+  }
+}

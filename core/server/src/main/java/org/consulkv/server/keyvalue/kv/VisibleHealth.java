@@ -1,0 +1,67 @@
+package org.consulkv.server.keyvalue.kv;
+
+import java.util.Optional;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.health.HealthQuery;
+import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.kv.Key;
+
+/// The health of keys during one evaluation of a read, as far as its caller may see it. Reads get
+/// reports only from here, so that none is unrestricted.
+///
+/// Threading: confined to one thread.
+final class VisibleHealth {
+  private final ReadContext context;
+  private final HealthQuery query;
+
+  private VisibleHealth(ReadContext context, HealthQuery query) {
+    this.context = context;
+    this.query = query;
+  }
+
+  static VisibleHealth ofOneKey(ReadContext context) {
+    return new VisibleHealth(context, HealthQuery.of(context.snapshot(), context.watches()));
+  }
+
+  static VisibleHealth under(ReadContext context, Key prefix) {
+    return new VisibleHealth(
+        context, HealthQuery.under(context.snapshot(), context.watches(), prefix));
+  }
+
+  String status(Key key) {
+    return query.health(key).status();
+  }
+
+  boolean hasChecks(Key key) {
+    return !query.health(key).checks().isEmpty();
+  }
+
+  boolean isPassing(Key key) {
+    return query.health(key).isPassing();
+  }
+
+  /// Empty for a key without checks.
+  Optional<HealthReport> brief(Key key) {
+    return report(key, HealthVisibility.BRIEF);
+  }
+
+  KeyHealthJson.KeyReport full(Key key) {
+    return new KeyHealthJson.KeyReport(
+        key, report(key, HealthVisibility.FULL).orElse(HealthReport.UNCHECKED));
+  }
+
+  private Optional<HealthReport> report(Key key, HealthVisibility visibility) {
+    Optional<HealthReport> shown =
+        query.report(key).map(all -> visibility.restrict(context.authorizer(), all));
+    if (shown.filter(HealthReport::filtered).isPresent()) {
+      context.reportHidden();
+    }
+    return shown;
+  }
+
+  /// Raises the index of a finished result to that of the health which it depends on.
+  <T> Indexed<T> indexed(Indexed<T> result) {
+    return new Indexed<>(Math.max(result.index(), query.index()), result.value());
+  }
+}

@@ -1,0 +1,40 @@
+package org.consulkv.server.keyvalue.session;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A request for a new session.
+///
+/// @param behavior `release` or `delete`; empty for `release`
+/// @param ttl a Go duration; empty if the session does not expire
+/// @param checks the deprecated field `Checks`: further ids of checks that it depends on
+/// @param nodeChecks null if the client sent `null`, which is also reported
+/// @param serviceChecks null if not given
+public record NewSession(
+    String node,
+    String name,
+    Duration lockDelay,
+    String behavior,
+    String ttl,
+    List<String> checks,
+    @Nullable List<String> nodeChecks,
+    @Nullable List<String> serviceChecks) {
+  /// The lock delay if the client gives none.
+  public static final Duration DEFAULT_LOCK_DELAY = Duration.ofSeconds(15);
+
+  /// The value of `NodeChecks` if the client gives none.
+  public static final List<String> DEFAULT_NODE_CHECKS = List.of("serfHealth");
+
+  public NewSession {
+    checks = List.copyOf(checks);
+    nodeChecks = nodeChecks == null ? null : List.copyOf(nodeChecks);
+    serviceChecks = serviceChecks == null ? null : List.copyOf(serviceChecks);
+  }
+
+  /// A session with default values.
+  public static NewSession of(String node) {
+    return new NewSession(
+        node, "", DEFAULT_LOCK_DELAY, "", "", List.of(), DEFAULT_NODE_CHECKS, null);
+  }
+}

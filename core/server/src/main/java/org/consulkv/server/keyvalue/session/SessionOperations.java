@@ -1,0 +1,157 @@
+package org.consulkv.server.keyvalue.session;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionQueries;
+
+/// The operations on sessions. Their permission is the one for the session's node. Ids are as the
+/// client wrote them.
+public final class SessionOperations {
+  private SessionOperations() {}
+
+  /// Creates a session. Its TTL starts when the command has been applied.
+  public record Create(NewSession session) implements Action<SessionId> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Resource.SESSION, Access.WRITE, session.node());
+    }
+
+    @Override
+    public List<String> resources() {
+      return List.of("node:" + session.node());
+    }
+
+    @Override
+    public CompletableFuture<SessionId> run(Context context) {
+      AuditTrail audit = context.caller().audit();
+      return context
+          .component(Sessions.class)
+          .create(session)
+          .thenApply(id -> {
+            audit.concerns(() -> List.of("node:" + session.node(), "session:" + id.text()));
+            return id;
+          });
+    }
+  }
+
+  /// Destroys a session and releases its locks. Succeeds if it does not exist.
+  public record Destroy(String id) implements Action<Void> {
+    @Override
+    public Permission permission(Context context) {
+      return toWrite(context, id);
+    }
+
+    /// A new leader may not have applied the session yet, and would ask for no permission.
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return find(context, id).isEmpty();
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      return context.component(Sessions.class).destroy(id);
+    }
+  }
+
+  /// Restarts the TTL of a session, on the leader.
+  public record Renew(String id) implements Action<Session> {
+    @Override
+    public Permission permission(Context context) {
+      return toWrite(context, id);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Session> run(Context context) {
+      return CompletableFuture.completedFuture(
+          context
+              .component(Sessions.class)
+              .renew(id)
+              .orElseThrow(() ->
+                  new ApiException(ErrorKind.NOT_FOUND, "Session id '" + id + "' not found")));
+    }
+  }
+
+  /// A session never moves to another node, and its id is never used again.
+  private static Permission toWrite(Context context, String id) {
+    return find(context, id)
+        .map(session ->
+            Permission.of(Resource.SESSION, Access.WRITE, session.node()).concealingName())
+        .orElse(Permission.NONE);
+  }
+
+  private static Optional<Session> find(Context context, String id) {
+    return SessionId.parse(id)
+        .flatMap(known -> SessionQueries.info(context.snapshot(), WatchSet.NONE, known).value());
+  }
+
+  public interface SessionList extends Read<List<Session>> {
+    ResultFilter<List<Session>> READABLE =
+        ResultFilter.each(
+            (caller, session) -> caller.allows(Resource.SESSION, Access.READ, session.node()),
+            Resource.SESSION);
+
+    @Override
+    default Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    default ResultFilter<List<Session>> filter() {
+      return READABLE;
+    }
+  }
+
+  /// The session with this id, or none.
+  public record Get(String id) implements SessionList {
+    @Override
+    public void validate() {
+      if (SessionId.parse(id).isEmpty()) {
+        throw new ApiException(ErrorKind.REFUSED, SessionId.MALFORMED);
+      }
+    }
+
+    @Override
+    public Indexed<List<Session>> evaluate(ReadContext context) {
+      return SessionQueries.info(
+              context.snapshot(), context.watches(), SessionId.parse(id).orElseThrow())
+          .map(found -> found.stream().toList());
+    }
+  }
+
+  /// The sessions of a node.
+  public record OfNode(String node) implements SessionList {
+    @Override
+    public Indexed<List<Session>> evaluate(ReadContext context) {
+      return SessionQueries.node(context.snapshot(), context.watches(), node);
+    }
+  }
+
+  /// All sessions.
+  public record All() implements SessionList {
+    @Override
+    public Indexed<List<Session>> evaluate(ReadContext context) {
+      return SessionQueries.list(context.snapshot(), context.watches());
+    }
+  }
+}

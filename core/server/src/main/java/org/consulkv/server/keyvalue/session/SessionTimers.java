@@ -1,0 +1,161 @@
+package org.consulkv.server.keyvalue.session;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.state.session.SessionId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Invalidates sessions that are not renewed in time: after twice their TTL, measured on the leader
+/// from the creation, the last renewal, or the time at which this server became the leader.
+///
+/// If the command to destroy a session fails, it is retried a few times with increasing delays;
+/// then the session gets its full time again, as after a change of leader.
+///
+/// Threading: guarded by its own lock, which is not held while a session is being destroyed.
+final class SessionTimers {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionTimers.class);
+  private static final int TTL_MULTIPLIER = 2;
+  private static final int ATTEMPTS = 6;
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(3));
+
+  private final Timers timers;
+  private final Function<SessionId, CompletableFuture<?>> destroy;
+  private final Map<SessionId, Deadline> deadlines = new HashMap<>();
+
+  private static final class Deadline {
+    private final SessionId id;
+    private final Duration ttl;
+    private @Nullable Scheduled scheduled;
+    private boolean expired;
+
+    Deadline(SessionId id, Duration ttl) {
+      this.id = id;
+      this.ttl = ttl;
+    }
+  }
+
+  /// @param destroy removes a session through the log
+  SessionTimers(Timers timers, Function<SessionId, CompletableFuture<?>> destroy) {
+    this.timers = timers;
+    this.destroy = destroy;
+  }
+
+  /// Gives the session its full time from now on.
+  ///
+  /// @return false if it has already expired and is being destroyed, so that it cannot be renewed
+  synchronized boolean restart(SessionId id, Duration ttl) {
+    Deadline known = deadlines.get(id);
+    if (known != null && known.expired) {
+      return false;
+    }
+    if (known != null && known.scheduled != null) {
+      known.scheduled.cancel();
+    }
+    Deadline deadline = new Deadline(id, ttl);
+    deadlines.put(id, deadline);
+    schedule(deadline);
+    return true;
+  }
+
+  /// Removes the timer of a session that does not exist any more.
+  synchronized void stop(SessionId id) {
+    Deadline deadline = deadlines.remove(id);
+    if (deadline != null && deadline.scheduled != null) {
+      deadline.scheduled.cancel();
+    }
+  }
+
+  /// Removes all timers, when another server leads.
+  synchronized void stopAll() {
+    for (Deadline deadline : deadlines.values()) {
+      if (deadline.scheduled != null) {
+        deadline.scheduled.cancel();
+      }
+    }
+    deadlines.clear();
+  }
+
+  synchronized boolean has(SessionId id) {
+    return deadlines.containsKey(id);
+  }
+
+  synchronized int size() {
+    return deadlines.size();
+  }
+
+  private void schedule(Deadline deadline) {
+    deadline.scheduled =
+        timers.after(Durations.multiply(deadline.ttl, TTL_MULTIPLIER), () -> expire(deadline));
+  }
+
+  private void expire(Deadline deadline) {
+    synchronized (this) {
+      if (deadlines.get(deadline.id) != deadline) {
+        return; // renewed or destroyed since the timer fired
+      }
+      deadline.expired = true;
+    }
+    LOG.atInfo().addKeyValue("session", deadline.id).log("Session TTL expired");
+    tryToDestroy(deadline, 1);
+  }
+
+  private void tryToDestroy(Deadline deadline, int attempt) {
+    AsyncErrors.whenDone(
+        AsyncErrors.attempt(() -> destroy.apply(deadline.id)),
+        (_, failure) -> {
+          if (failure == null) {
+            ended(deadline);
+          } else {
+            failed(deadline, attempt, failure);
+          }
+        });
+  }
+
+  private synchronized void ended(Deadline deadline) {
+    deadlines.remove(deadline.id, deadline);
+  }
+
+  private synchronized void failed(Deadline deadline, int attempt, Throwable failure) {
+    if (deadlines.get(deadline.id) != deadline) {
+      return;
+    }
+    if (attempt < ATTEMPTS) {
+      LOG.atWarn()
+          .addKeyValue("session", deadline.id)
+          .addKeyValue("error", LogErrors.translate(failure).getMessage())
+          .log("failed to destroy expired session, will retry");
+      deadline.scheduled =
+          timers.after(
+              BACKOFF.pause(attempt),
+              () -> {
+                if (isCurrent(deadline)) {
+                  tryToDestroy(deadline, attempt + 1);
+                }
+              });
+    } else {
+      LOG.atError()
+          .addKeyValue("session", deadline.id)
+          .addKeyValue("attempts", ATTEMPTS)
+          .addKeyValue("error", LogErrors.translate(failure).getMessage())
+          .log("failed to destroy expired session");
+      deadline.expired = false;
+      schedule(deadline);
+    }
+  }
+
+  private synchronized boolean isCurrent(Deadline deadline) {
+    return deadlines.get(deadline.id) == deadline;
+  }
+}

@@ -1,0 +1,72 @@
+package org.consulkv.server.keyvalue.session;
+
+import static org.consulkv.server.engine.error.ApiException.refused;
+
+import java.time.Duration;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionId;
+
+/// Validates new sessions, with Consul's error messages.
+final class SessionValidator {
+  private static final Duration MAX_TTL = Duration.ofHours(24);
+
+  private SessionValidator() {}
+
+  /// @throws ApiException if the request is invalid
+  static Session check(NewSession request, SessionId id, Duration minTtl) {
+    if (request.node().isEmpty()) {
+      throw refused("Must provide Node");
+    }
+    checkTtl(request.ttl(), minTtl);
+    return new Session(
+        id,
+        request.name(),
+        request.node(),
+        request.lockDelay(),
+        behavior(request.behavior()),
+        request.ttl(),
+        request.checks(),
+        request.nodeChecks(),
+        request.serviceChecks(),
+        0,
+        0);
+  }
+
+  /// The TTL of a stored session; zero if it does not expire.
+  static Duration ttl(Session session) {
+    return session.ttl().isEmpty() ? Duration.ZERO : GoDuration.parse(session.ttl());
+  }
+
+  private static void checkTtl(String text, Duration minTtl) {
+    if (text.isEmpty()) {
+      return;
+    }
+    Duration ttl;
+    try {
+      ttl = GoDuration.parse(text);
+    } catch (IllegalArgumentException malformed) {
+      throw refused("Session TTL '" + text + "' invalid: " + malformed.getMessage());
+    }
+    boolean inBounds = ttl.compareTo(minTtl) >= 0 && ttl.compareTo(MAX_TTL) <= 0;
+    if (!ttl.isZero() && !inBounds) {
+      throw refused(
+          "Invalid Session TTL '"
+              + ttl.toNanos()
+              + "', must be between ["
+              + GoDuration.format(minTtl)
+              + "="
+              + GoDuration.format(MAX_TTL)
+              + "]");
+    }
+  }
+
+  private static Session.Behavior behavior(String word) {
+    return switch (word) {
+      case "", "release" -> Session.Behavior.RELEASE;
+      case "delete" -> Session.Behavior.DELETE;
+      default -> throw refused("Invalid Behavior setting '" + word + "'");
+    };
+  }
+}

@@ -1,0 +1,208 @@
+package org.consulkv.server.keyvalue.session;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.settings.ServerObserver;
+import org.consulkv.server.engine.settings.ServerObserver.Operation;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionCommand;
+import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionOutcome;
+import org.consulkv.state.session.SessionQueries;
+
+/// Creates, renews and destroys sessions. Ids are random and expiry depends on the leader's clock,
+/// so both are decided here and not when a command is applied.
+///
+/// Threading: thread-safe.
+public final class Sessions {
+  /// Interval at which the leader looks for sessions without a timer.
+  private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
+
+  private final CommandProposer writes;
+  private final ServerObserver observer;
+  private final Supplier<Snapshot> snapshots;
+  private final RandomSource randomSource;
+  private final Duration minTtl;
+  private final SessionTimers timers;
+  private final PeriodicTask sweep;
+  private boolean leads;
+  private boolean suspended;
+
+  /// Whether timers run: this server leads, and they are not suspended.
+  private volatile boolean timing;
+
+  public Sessions(
+      CommandProposer writes,
+      Supplier<Snapshot> snapshots,
+      Timers timers,
+      RandomSource randomSource,
+      Duration minTtl,
+      ServerObserver observer) {
+    this.writes = writes;
+    this.observer = observer;
+    this.snapshots = snapshots;
+    this.randomSource = randomSource;
+    this.minTtl = minTtl;
+    sweep = PeriodicTask.every("session_sweep", timers, SWEEP_INTERVAL, this::sweep);
+    this.timers = new SessionTimers(timers, this::expire);
+  }
+
+  /// Creates a session. Its TTL starts when the command has been applied.
+  ///
+  /// @return the id; fails with an [ApiException]
+  public CompletableFuture<SessionId> create(NewSession request) {
+    Session session;
+    try {
+      session = SessionValidator.check(request, unusedId(), minTtl);
+    } catch (ApiException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    return writes
+        .propose(new SessionCommand.Create(session))
+        .thenApply(outcome -> {
+          expect(outcome, SessionOutcome.Created.class);
+          restart(session);
+          return session.id();
+        });
+  }
+
+  /// Destroys a session and releases its locks. Succeeds if it does not exist.
+  ///
+  /// @param id as the client wrote it
+  public CompletableFuture<Void> destroy(String id) {
+    Optional<SessionId> parsed = SessionId.parse(id);
+    if (parsed.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new ApiException(ErrorKind.REFUSED, "apply failed: " + SessionId.MALFORMED));
+    }
+    return destroy(parsed.get());
+  }
+
+  /// Restarts the TTL of a session. Call it on the leader, after a read barrier.
+  ///
+  /// @param id as the client wrote it
+  /// @return the session; empty if it does not exist or has expired
+  public Optional<Session> renew(String id) {
+    SessionId parsed =
+        SessionId.parse(id)
+            .orElseThrow(() -> new ApiException(ErrorKind.REFUSED, SessionId.MALFORMED));
+    return find(parsed).filter(this::restart);
+  }
+
+  /// Starts the timers when this server becomes the leader. Every session gets its full time again.
+  public synchronized void start() {
+    leads = true;
+    resetTimers();
+  }
+
+  /// Stops the timers when another server leads.
+  public synchronized void stop() {
+    leads = false;
+    resetTimers();
+  }
+
+  /// Keeps sessions from expiring while their holders cannot renew them. Afterwards every session
+  /// gets its full time again.
+  public synchronized void suspendExpiry(boolean wanted) {
+    if (suspended != wanted) {
+      suspended = wanted;
+      resetTimers();
+    }
+  }
+
+  private void resetTimers() {
+    timing = false;
+    timers.stopAll();
+    sweep.stop();
+    timing = leads && !suspended;
+    if (timing) {
+      all().forEach(this::restart);
+      sweep.startAfter(SWEEP_INTERVAL);
+    }
+  }
+
+  /// Number of sessions with a TTL that this server monitors; 0 if it is not the leader.
+  public int timed() {
+    return timers.size();
+  }
+
+  /// Starts the timers of sessions that came with a restored snapshot.
+  private void sweep() {
+    for (Session session : all()) {
+      if (!timers.has(session.id())) {
+        restart(session);
+      }
+    }
+  }
+
+  private List<Session> all() {
+    return SessionQueries.list(snapshots.get(), WatchSet.NONE).value();
+  }
+
+  /// Removes the timer of a session that does not exist any more.
+  public void ended(SessionId id) {
+    timers.stop(id);
+  }
+
+  private CompletableFuture<Void> destroy(SessionId id) {
+    return destroyed(id, writes.propose(new SessionCommand.Destroy(id)));
+  }
+
+  /// Destroys a session whose TTL has expired.
+  private CompletableFuture<?> expire(SessionId id) {
+    Runnable ended = observer.started(Operation.EXPIRE_SESSION);
+    return destroyed(id, writes.proposeAsLeader(new SessionCommand.Destroy(id))).thenRun(ended);
+  }
+
+  private CompletableFuture<Void> destroyed(SessionId id, CompletableFuture<Outcome> answer) {
+    return answer.thenAccept(outcome -> {
+      expect(outcome, SessionOutcome.Destroyed.class);
+      timers.stop(id);
+    });
+  }
+
+  private boolean restart(Session session) {
+    Duration ttl = SessionValidator.ttl(session);
+    if (ttl.isZero() || !timing) {
+      return true;
+    }
+    boolean restarted = timers.restart(session.id(), ttl);
+    if (!timing) {
+      timers.stop(session.id()); // leadership was lost meanwhile
+    }
+    return restarted;
+  }
+
+  private Optional<Session> find(SessionId id) {
+    return SessionQueries.info(snapshots.get(), WatchSet.NONE, id).value();
+  }
+
+  private SessionId unusedId() {
+    SessionId id = new SessionId(randomSource.uuid());
+    while (find(id).isPresent()) {
+      id = new SessionId(randomSource.uuid());
+    }
+    return id;
+  }
+
+  private static void expect(Outcome outcome, Class<? extends Outcome> expected) {
+    if (outcome instanceof Outcome.Failed failed) {
+      throw new ApiException(ErrorKind.REFUSED, "apply failed: " + failed.message());
+    }
+    if (!expected.isInstance(outcome)) {
+      throw new IllegalStateException("unexpected outcome of a session command: " + outcome);
+    }
+  }
+}

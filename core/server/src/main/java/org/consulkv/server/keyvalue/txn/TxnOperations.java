@@ -1,0 +1,113 @@
+package org.consulkv.server.keyvalue.txn;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.txn.KvVerb;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.state.txn.TxnOutcome.Failure;
+
+/// The operations of transactions. A denied part is no error: it rolls the transaction back.
+public final class TxnOperations {
+  private TxnOperations() {}
+
+  /// Applies all parts or none. One that only reads runs on any server, after a barrier.
+  public record Run(TxnCommand transaction) implements Action<TxnResult> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE; // TxnPermissions authorizes each part
+    }
+
+    /// The verb precedes each name.
+    @Override
+    public List<String> resources() {
+      return transaction.operations().stream().map(TxnOperations::resource).toList();
+    }
+
+    @Override
+    public CompletableFuture<TxnResult> run(Context context) {
+      Transactions transactions = context.component(Transactions.class);
+      var _ = transactions.check(transaction);
+      Caller caller = context.caller();
+      Authorizer rules = caller.authorizer();
+      CompletableFuture<TxnOutcome> outcome;
+      if (transaction.readOnly()) {
+        List<Failure> denied =
+            new TxnPermissions(rules, context.snapshot(), context.component(ProbePermissions.class))
+                .denied(transaction);
+        outcome =
+            CompletableFuture.completedFuture(
+                denied.isEmpty()
+                    ? transactions.read(context.snapshot(), transaction)
+                    : new TxnOutcome.RolledBack(denied));
+      } else {
+        outcome = transactions.write(rules, transaction, caller::accessor);
+        if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
+          outcome = outcome.thenCompose(context::afterSettling);
+        }
+      }
+      return outcome.thenApply(done -> {
+        if (done instanceof TxnOutcome.RolledBack(var failures)
+            && TxnPermissions.isDenial(failures)) {
+          caller.audit().denied();
+        }
+        return new TxnResult(done, rules);
+      });
+    }
+  }
+
+  /// Finds out whether the results of a transaction with writes may be longer than a limit. After
+  /// the commit, it would be too late to refuse them or to arrange for streaming.
+  ///
+  /// @param requestBytes the length of the request
+  public record MayExceed(long limitBytes, TxnCommand transaction, long requestBytes)
+      implements Action<Boolean> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE; // false for a transaction that would be denied
+    }
+
+    @Override
+    public CompletableFuture<Boolean> run(Context context) {
+      var _ = context.component(Transactions.class).check(transaction);
+      Snapshot state = context.snapshot();
+      return CompletableFuture.completedFuture(
+          new TxnPermissions(
+                      context.caller().authorizer(),
+                      state,
+                      context.component(ProbePermissions.class))
+                  .denied(transaction)
+                  .isEmpty()
+              && ResultSize.mayExceed(limitBytes, state, transaction, requestBytes));
+    }
+  }
+
+  private static boolean deletesTree(TxnOp operation) {
+    return operation instanceof TxnOp.KvOp op && op.verb() == KvVerb.DELETE_TREE;
+  }
+
+  private static String resource(TxnOp operation) {
+    return switch (operation) {
+      case TxnOp.KvOp op -> verb(op.verb()) + " key:" + op.key();
+      case TxnOp.NodeOp op -> verb(op.verb()) + " node:" + op.node().name();
+      case TxnOp.ServiceOp op ->
+          verb(op.verb()) + " service:" + op.service().node() + "/" + op.service().id();
+      case TxnOp.CheckOp op ->
+          verb(op.verb()) + " check:" + op.check().node() + "/" + op.check().id();
+      case TxnOp.UnknownVerb _ -> "unknown";
+    };
+  }
+
+  private static String verb(Enum<?> verb) {
+    return Ascii.lower(verb.name()).replace('_', '-');
+  }
+}

@@ -1,0 +1,169 @@
+package org.consulkv.server.keyvalue.txn;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.server.discovery.catalog.CatalogPermissions;
+import org.consulkv.server.discovery.catalog.CatalogWriteAccess;
+import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.keyvalue.kv.HealthVisibility;
+import org.consulkv.server.keyvalue.kv.KvPermissions;
+import org.consulkv.state.StateView;
+import org.consulkv.state.catalog.Ownership;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.TreeScan;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
+import org.consulkv.state.txn.TxnOutcome.Committed;
+import org.consulkv.state.txn.TxnOutcome.Failure;
+import org.consulkv.state.txn.TxnOutcome.Result;
+
+/// Authorizes the operations of a transaction. A denied write or comparison fails the transaction.
+/// Reads are not refused, but results that the caller may not read are left out.
+final class TxnPermissions {
+
+  private final Authorizer caller;
+  private final StateView state;
+  private final ProbePermissions probes;
+  private final CatalogWriteAccess catalog;
+
+  /// @param state the present one, which says whose service an id is
+  TxnPermissions(Authorizer caller, StateView state, ProbePermissions probes) {
+    this.probes = probes;
+    this.caller = caller;
+    this.state = state;
+    catalog = new CatalogWriteAccess(caller, state);
+  }
+
+  /// The operations that the caller may not do.
+  List<Failure> denied(TxnCommand transaction) {
+    List<Failure> failures = new ArrayList<>();
+    for (int i = 0; i < transaction.operations().size(); i++) {
+      Optional<Denial> denial = permission(transaction.operations().get(i)).denial(caller);
+      if (denial.isPresent()) {
+        failures.add(new Failure(i, denial.get().message("")));
+      }
+    }
+    return failures;
+  }
+
+  /// The owners of catalog entries that [#denied] has relied on.
+  List<Ownership> owners() {
+    return catalog.owners();
+  }
+
+  private Permission permission(TxnOp operation) {
+    return switch (operation) {
+      case TxnOp.KvOp kv -> {
+        Binding binding = kv.binding();
+        yield binding == null
+            ? onKey(kv)
+            : onKey(kv).and(KvPermissions.bind(state, probes, binding));
+      }
+      case TxnOp.NodeOp(var verb, var node) ->
+          verb.writes() ? catalog.toWrite(node) : Permission.NONE;
+      case TxnOp.ServiceOp(var verb, var service) ->
+          verb.writes() ? catalog.toWrite(service.node(), service) : Permission.NONE;
+      case TxnOp.CheckOp(var verb, var check) ->
+          verb.writes() ? catalog.toWrite(check.node(), check) : Permission.NONE;
+      case TxnOp.UnknownVerb _ -> Permission.NONE;
+    };
+  }
+
+  /// Applies [KvPermissions#confined] to all bindings.
+  TxnCommand confined(TxnCommand transaction) {
+    List<TxnOp> operations = transaction.operations().stream().map(this::confined).toList();
+    return new TxnCommand(operations, transaction.branches(), transaction.details());
+  }
+
+  private TxnOp confined(TxnOp operation) {
+    if (!(operation instanceof TxnOp.KvOp kv)) {
+      return operation;
+    }
+    Binding binding = kv.binding();
+    return binding == null ? kv : kv.withBinding(KvPermissions.confined(caller, state, binding));
+  }
+
+  private static Permission onKey(TxnOp.KvOp kv) {
+    return switch (kv.verb()) {
+      case GET, GET_OR_EMPTY, GET_TREE -> Permission.NONE;
+      case CHECK_INDEX, CHECK_SESSION, CHECK_LOCK -> Permission.of(Access.READ, kv.key());
+      case DELETE_TREE -> Permission.under(Access.WRITE, kv.key());
+      // Consul treats check-not-exists as a write.
+      case SET, CAS, LOCK, UNLOCK, DELETE, DELETE_CAS, RENEW, BIND, CHECK_NOT_EXISTS ->
+          Permission.of(Access.WRITE, kv.key());
+    };
+  }
+
+  /// Whether the failures are those of [#denied].
+  static boolean isDenial(List<Failure> failures) {
+    return failures.stream().anyMatch(failure -> failure.reason().startsWith(Denial.PHRASE));
+  }
+
+  /// Passes on the results that the caller may read, one at a time. Any thread may call it, and
+  /// every call yields the same.
+  static <E extends Exception> void forEachReadable(
+      Authorizer caller, Committed outcome, TxnResult.Sink<E> sink) throws E {
+    for (TxnOutcome.Item item : outcome.results()) {
+      boolean wantsMore =
+          switch (item) {
+            case TxnOutcome.KvTree tree -> passOn(caller, tree, sink);
+            case Result result ->
+                !mayRead(caller, result) || sink.accept(restricted(caller, result));
+          };
+      if (!wantsMore) {
+        return;
+      }
+    }
+  }
+
+  private static <E extends Exception> boolean passOn(
+      Authorizer caller, TxnOutcome.KvTree tree, TxnResult.Sink<E> sink) throws E {
+    TreeScan<KvEntry> scan =
+        tree.state().prefix(KvTable.ID, tree.prefix().encoded(), WatchSet.NONE);
+    for (KvEntry entry = caller.nextReadable(scan);
+        entry != null;
+        entry = caller.nextReadable(scan)) {
+      Result result =
+          tree.details()
+              ? TxnOutcome.KvResult.withDetails(tree.state(), entry)
+              : new TxnOutcome.KvResult(entry);
+      if (!sink.accept(restricted(caller, result))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Result restricted(Authorizer caller, Result result) {
+    return result instanceof TxnOutcome.KvResult(var entry, var details, var health)
+            && health != null
+        ? new TxnOutcome.KvResult(entry, details, HealthVisibility.BRIEF.restrict(caller, health))
+        : result;
+  }
+
+  private static boolean mayRead(Authorizer caller, Result result) {
+    return switch (result) {
+      case TxnOutcome.KvResult(var entry, _, _) ->
+          caller.allows(Resource.KEY, Access.READ, entry.key().encoded());
+      // Omitted like an existing key, so that the response does not reveal whether it exists.
+      case TxnOutcome.MissingKeyResult missing ->
+          caller.allows(Resource.KEY, Access.READ, missing.key().encoded());
+      case TxnOutcome.NodeResult(var node) -> CatalogPermissions.mayRead(caller, node);
+      case TxnOutcome.ServiceResult(var service) -> CatalogPermissions.mayRead(caller, service);
+      case TxnOutcome.CheckResult(var check) ->
+          check.serviceName().isEmpty()
+              ? CatalogPermissions.mayReadNode(caller, check.node())
+              : caller.allows(Resource.SERVICE, Access.READ, check.serviceName());
+    };
+  }
+}

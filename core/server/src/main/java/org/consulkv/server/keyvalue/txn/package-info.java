@@ -1,0 +1,5 @@
+/// Transactions.
+@NullMarked
+package org.consulkv.server.keyvalue.txn;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// The operations on keys and their JSON, lock delays, and the leader's work on expiry, history and
-/// tombstones.
-@NullMarked
-package org.consulkv.server.kv;
-
-import org.jspecify.annotations.NullMarked;

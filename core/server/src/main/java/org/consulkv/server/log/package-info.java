@@ -1,6 +1,0 @@
-/// Access to the replicated log: proposes commands, and waits until the state is recent enough to
-/// read.
-@NullMarked
-package org.consulkv.server.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,183 @@
+package org.consulkv.server.mesh.ca;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.state.connect.ServiceCaTable;
+import org.consulkv.state.radix.WatchSet;
+
+/// The operations of the certificate authority for services. Its actions run on virtual threads,
+/// and fail with the kind `NO_LEADER` if only the leader can do the work.
+public final class CaOperations {
+  private CaOperations() {}
+
+  /// The public part of the authority; empty if there is none yet.
+  public record Stored() implements Read<Optional<ServiceCa>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public ResultFilter<Optional<ServiceCa>> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<Optional<ServiceCa>> evaluate(ReadContext context) {
+      return ServiceCaTable.get(context.snapshot(), context.watches())
+          .map(found -> found.map(ServiceCa::publicPart));
+    }
+  }
+
+  /// Returns the public part of the authority and its rate limit. Creates it if there is none.
+  public record GetOrCreate() implements Action<ServiceCa> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public CompletableFuture<ServiceCa> run(Context context) {
+      return blocking(context, ServiceAuthority::getOrCreate).thenApply(GetOrCreate::forAgents);
+    }
+
+    public static ServiceCa forAgents(ServiceCa ca) {
+      return ca.publicPart().withConfig(new CaSettings(ca.config()).forAgents());
+    }
+  }
+
+  /// The public part of an authority that exists.
+  public record Roots() implements Read<ServiceCa> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public ResultFilter<ServiceCa> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<ServiceCa> evaluate(ReadContext context) {
+      return existing(context.snapshot(), context.watches()).map(ServiceCa::publicPart);
+    }
+  }
+
+  /// The settings of an authority that exists.
+  public record GetConfiguration() implements Read<CaConfiguration> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_WRITE;
+    }
+
+    @Override
+    public ResultFilter<CaConfiguration> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<CaConfiguration> evaluate(ReadContext context) {
+      return existing(context.snapshot(), context.watches())
+          .map(ca ->
+              new CaConfiguration(
+                  CaSettings.PROVIDER,
+                  new CaSettings(ca.config()).shown(),
+                  false,
+                  ca.createIndex(),
+                  ca.modifyIndex()));
+    }
+  }
+
+  /// As [ServiceAuthority#configure].
+  public record Configure(CaConfiguration wanted) implements Action<Void> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_WRITE;
+    }
+
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      if (!wanted.provider().equals(CaSettings.PROVIDER)) {
+        throw new ApiException(
+            ErrorKind.REFUSED,
+            "could not initialize provider: unknown CA provider " + Quoting.go(wanted.provider()));
+      }
+      ServiceAuthority authority = context.component(ServiceAuthority.class);
+      return CompletableFuture.runAsync(
+          () -> authority.configure(CaSettings.parse(wanted.config()), wanted.force()),
+          Thread::startVirtualThread);
+    }
+  }
+
+  /// As [CaClient#signLeaf].
+  public record SignLeaf(String service, Bytes publicKey) implements Action<CaClient.Signed> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Resource.SERVICE, Access.WRITE, service);
+    }
+
+    @Override
+    public CompletableFuture<CaClient.Signed> run(Context context) {
+      return blocking(context, authority -> authority.signLeaf(service, publicKey));
+    }
+  }
+
+  /// As [ServiceAuthority#signRequest].
+  public record SignRequest(LeafRequest request, String domain) implements Action<IssuedLeaf> {
+    @Override
+    public Permission permission(Context context) {
+      return request.permission();
+    }
+
+    @Override
+    public CompletableFuture<IssuedLeaf> run(Context context) {
+      return blocking(context, authority -> authority.signRequest(request, domain));
+    }
+  }
+
+  /// As [CaClient#signIntermediate].
+  public record SignIntermediate(String keyType, Bytes publicKey)
+      implements Action<CaClient.Signed> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.OPERATOR_WRITE;
+    }
+
+    @Override
+    public CompletableFuture<CaClient.Signed> run(Context context) {
+      return blocking(context, authority -> authority.signIntermediate(keyType, publicKey));
+    }
+  }
+
+  /// @throws ApiException if a snapshot without an authority was restored during the request
+  public static Indexed<ServiceCa> existing(Snapshot state, WatchSet watches) {
+    return ServiceCaTable.get(state, watches)
+        .map(found ->
+            found.orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.REFUSED, "the certificate authority is not initialized; try again")));
+  }
+
+  private static <R> CompletableFuture<R> blocking(
+      Context context, Function<ServiceAuthority, R> work) {
+    ServiceAuthority authority = context.component(ServiceAuthority.class);
+    return CompletableFuture.supplyAsync(() -> work.apply(authority), Thread::startVirtualThread);
+  }
+}

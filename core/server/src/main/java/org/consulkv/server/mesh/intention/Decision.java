@@ -1,0 +1,42 @@
+package org.consulkv.server.mesh.intention;
+
+import java.util.Locale;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.server.format.json.JsonMapping;
+
+/// Whether a connection is allowed, and why.
+public record Decision(boolean allowed, String reason) {
+  public static final JsonMapping<Decision> JSON =
+      JsonMapping.of(Decision.class).field("Authorized", "allowed").field("Reason");
+
+  /// The decision for connections without an intention.
+  ///
+  /// @param intentionPolicy `default_intention_policy`; may be empty
+  /// @param aclPolicy `acl.default_policy`
+  public static Decision byDefault(String intentionPolicy, boolean aclEnabled, String aclPolicy) {
+    if (!intentionPolicy.isEmpty()) {
+      return new Decision(intentionPolicy.equals("allow"), "Default intention policy");
+    }
+    return aclEnabled
+        ? new Decision(aclPolicy.equals("allow"), "Default behavior configured by ACLs")
+        : new Decision(true, "ACLs disabled, access is allowed by default");
+  }
+
+  static Decision of(Intention intention) {
+    return new Decision(intention.allowsConnection(), reason(intention));
+  }
+
+  private static String reason(Intention intention) {
+    int permissions = intention.fields().objects("Permissions").size();
+    return String.format(
+        Locale.ROOT,
+        "Matched %s intention: default/%s => default/%s (Precedence: %d, %s)",
+        permissions == 0 ? "L4" : "L7",
+        intention.source(),
+        intention.destination(),
+        intention.precedence(),
+        permissions == 0
+            ? "Action: " + Ascii.upper(intention.action())
+            : "Permissions: " + permissions);
+  }
+}

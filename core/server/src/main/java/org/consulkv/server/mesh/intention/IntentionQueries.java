@@ -1,0 +1,85 @@
+package org.consulkv.server.mesh.intention;
+
+import static org.consulkv.state.configentry.ConfigEntry.SERVICE_INTENTIONS;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
+
+/// Queries on intentions. Lists have the highest precedence first. Names are compared by their
+/// [FoldedName].
+public final class IntentionQueries {
+  private static final Comparator<Intention> ORDER =
+      Comparator.comparingInt(Intention::precedence)
+          .reversed()
+          .thenComparing(Intention::source)
+          .thenComparing(Intention::destination);
+
+  private IntentionQueries() {}
+
+  public static List<Intention> all(Snapshot snapshot, WatchSet watches) {
+    return stored(snapshot, watches).sorted(ORDER).toList();
+  }
+
+  public static Optional<Intention> byId(Snapshot snapshot, WatchSet watches, String id) {
+    return stored(snapshot, watches)
+        .filter(each -> !id.isEmpty() && each.id().equals(id))
+        .findFirst();
+  }
+
+  public static Optional<Intention> exact(
+      Snapshot snapshot, WatchSet watches, String source, String destination) {
+    return stored(snapshot, watches, destination)
+        .filter(each -> FoldedName.same(each.source(), source))
+        .findFirst();
+  }
+
+  /// The intentions that apply to calls from a service.
+  public static List<Intention> from(Snapshot snapshot, WatchSet watches, String source) {
+    return all(snapshot, watches).stream().filter(each -> appliesTo(each, source)).toList();
+  }
+
+  /// The intentions that apply to calls to a service.
+  public static List<Intention> to(Snapshot snapshot, WatchSet watches, String destination) {
+    return Stream.of(destination, Intention.WILDCARD)
+        .distinct()
+        .flatMap(name -> stored(snapshot, watches, name))
+        .sorted(ORDER)
+        .toList();
+  }
+
+  /// The intention that decides about a connection; empty if the default policy does.
+  public static Optional<Intention> deciding(
+      Snapshot snapshot, WatchSet watches, String source, String destination) {
+    return to(snapshot, watches, destination).stream()
+        .filter(each -> appliesTo(each, source))
+        .findFirst();
+  }
+
+  private static boolean appliesTo(Intention intention, String source) {
+    return FoldedName.same(intention.source(), source)
+        || intention.source().equals(Intention.WILDCARD);
+  }
+
+  private static Stream<Intention> stored(Snapshot snapshot, WatchSet watches, String destination) {
+    return ConfigQueries.get(snapshot, watches, SERVICE_INTENTIONS, destination).value().stream()
+        .flatMap(IntentionQueries::sources);
+  }
+
+  private static Stream<Intention> stored(Snapshot snapshot, WatchSet watches) {
+    return ConfigQueries.list(snapshot, watches, SERVICE_INTENTIONS).value().stream()
+        .flatMap(IntentionQueries::sources);
+  }
+
+  private static Stream<Intention> sources(ConfigEntry entry) {
+    return entry.data().objects("Sources").stream()
+        .map(source ->
+            new Intention(entry.name(), source, entry.createIndex(), entry.modifyIndex()));
+  }
+}

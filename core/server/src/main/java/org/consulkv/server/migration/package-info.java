@@ -1,5 +1,0 @@
-/// Converts the state from and to the snapshot format of HashiCorp Consul.
-@NullMarked
-package org.consulkv.server.migration;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/// The one way for a caller to read or change the replicated state. HTTP, DNS and the calls between
-/// agents translate a request into an [org.consulkv.server.operation.Operation], and the
-/// [org.consulkv.server.operation.OperationExecutor] validates, authorizes, runs, filters and
-/// audits it.
-@NullMarked
-package org.consulkv.server.operation;
-
-import org.jspecify.annotations.NullMarked;

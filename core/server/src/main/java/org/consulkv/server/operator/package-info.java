@@ -1,5 +1,0 @@
-/// Operations for operators: the Raft configuration and snapshots.
-@NullMarked
-package org.consulkv.server.operator;
-
-import org.jspecify.annotations.NullMarked;

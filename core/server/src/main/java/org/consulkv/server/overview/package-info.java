@@ -1,5 +1,0 @@
-/// The operations that summarize the catalog and explain rules, for web interfaces.
-@NullMarked
-package org.consulkv.server.overview;
-
-import org.jspecify.annotations.NullMarked;

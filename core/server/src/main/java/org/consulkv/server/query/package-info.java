@@ -1,5 +1,0 @@
-/// Prepared queries: validation, templates and execution for HTTP and DNS.
-@NullMarked
-package org.consulkv.server.query;
-
-import org.jspecify.annotations.NullMarked;

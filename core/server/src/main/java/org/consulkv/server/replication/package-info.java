@@ -1,5 +1,0 @@
-/// The operations with which secondary datacenters replicate access control from the primary one.
-@NullMarked
-package org.consulkv.server.replication;
-
-import org.jspecify.annotations.NullMarked;

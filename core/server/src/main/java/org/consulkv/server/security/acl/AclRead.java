@@ -1,0 +1,19 @@
+package org.consulkv.server.security.acl;
+
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.ResultFilter;
+
+/// A read of tokens, policies, roles, auth methods or binding rules.
+public interface AclRead<T> extends Read<T> {
+  @Override
+  default Permission permission(Context context) {
+    return Permission.ACL_READ;
+  }
+
+  @Override
+  default ResultFilter<T> filter() {
+    return ResultFilter.none();
+  }
+}

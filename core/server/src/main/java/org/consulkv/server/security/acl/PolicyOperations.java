@@ -1,0 +1,115 @@
+package org.consulkv.server.security.acl;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.acl.AclId;
+import org.consulkv.state.acl.AclQueries;
+import org.consulkv.state.acl.Policy;
+import org.consulkv.state.radix.WatchSet;
+
+/// The operations on policies.
+public final class PolicyOperations {
+  private PolicyOperations() {}
+
+  private static String builtIn(AclId id) {
+    return id.equals(Policy.GLOBAL_MANAGEMENT)
+        ? "the builtin global-management policy"
+        : "the builtin/global-read-only policy";
+  }
+
+  /// A policy as a client sends it. Texts that it left out are empty.
+  ///
+  /// @param datacenters where it is valid; empty for everywhere
+  public record NewPolicy(
+      String id, String name, String description, String rules, List<String> datacenters) {
+    private Policy validated(AclId chosen) {
+      EntryValidator.datacenters(datacenters);
+      RuleParser.parse(rules);
+      return new Policy(chosen, name, description, rules, datacenters, 0, 0);
+    }
+  }
+
+  public record Create(NewPolicy policy) implements AclWrite<Policy> {
+    @Override
+    public void validate() {
+      if (!policy.id().isEmpty()) {
+        throw AclWrite.badRequest("Cannot specify the ID when creating a new policy");
+      }
+    }
+
+    @Override
+    public CompletableFuture<Policy> run(Context context) {
+      String name = policy.name();
+      if (AclQueries.policy(context.snapshot(), WatchSet.NONE, name).value().isPresent()) {
+        throw ApiException.refused(
+            "Invalid Policy: A Policy with Name \"" + name + "\" already exists");
+      }
+      EntryValidator.policyName(name, false);
+      return AclWrite.store(context, policy.validated(AclWrite.newId(context)), true);
+    }
+  }
+
+  public record Update(AclId id, NewPolicy policy) implements AclWrite<Policy> {
+    @Override
+    public void validate() {
+      AclWrite.requireSameId(id, policy.id(), "Policy ID");
+    }
+
+    @Override
+    public CompletableFuture<Policy> run(Context context) {
+      Policy before =
+          AclQueries.policy(context.snapshot(), WatchSet.NONE, id)
+              .value()
+              .orElseThrow(() -> ApiException.refused("cannot find policy " + id));
+      if (Policy.isBuiltIn(id)) {
+        if (!policy.rules().equals(before.rules())) {
+          throw ApiException.refused("Changing the Rules for " + builtIn(id) + " is not permitted");
+        }
+        if (!policy.datacenters().equals(before.datacenters())) {
+          throw ApiException.refused(
+              "Changing the Datacenters of " + builtIn(id) + " is not permitted");
+        }
+      }
+      EntryValidator.policyName(policy.name(), Policy.isBuiltIn(id));
+      return AclWrite.store(context, policy.validated(id), false);
+    }
+  }
+
+  public record Delete(AclId id) implements AclWrite<Void> {
+    @Override
+    public CompletableFuture<Void> run(Context context) {
+      if (Policy.isBuiltIn(id)) {
+        throw ApiException.refused("Delete operation not permitted on " + builtIn(id));
+      }
+      AclWrite.requireExisting(AclQueries.policy(context.snapshot(), WatchSet.NONE, id), "policy");
+      return AclWrite.delete(context, new AclCommand.DeletePolicy(id));
+    }
+  }
+
+  public record Get(AclId id) implements AclRead<Optional<Policy>> {
+    @Override
+    public Indexed<Optional<Policy>> evaluate(ReadContext context) {
+      return AclQueries.policy(context.snapshot(), context.watches(), id);
+    }
+  }
+
+  public record Named(String name) implements AclRead<Optional<Policy>> {
+    @Override
+    public Indexed<Optional<Policy>> evaluate(ReadContext context) {
+      return AclQueries.policy(context.snapshot(), context.watches(), name);
+    }
+  }
+
+  public record All() implements AclRead<List<Policy>> {
+    @Override
+    public Indexed<List<Policy>> evaluate(ReadContext context) {
+      return AclQueries.policies(context.snapshot(), context.watches());
+    }
+  }
+}

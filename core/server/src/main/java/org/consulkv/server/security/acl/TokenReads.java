@@ -1,0 +1,232 @@
+package org.consulkv.server.security.acl;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.ports.Clock;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateView;
+import org.consulkv.state.acl.AclId;
+import org.consulkv.state.acl.AclQueries;
+import org.consulkv.state.acl.AclQueries.TokenFilter;
+import org.consulkv.state.acl.Grants;
+import org.consulkv.state.acl.Policy;
+import org.consulkv.state.acl.Token;
+import org.consulkv.state.radix.WatchSet;
+
+/// The reads of tokens. Secrets need `acl:write`, because a secret grants the token's permissions.
+public final class TokenReads {
+  private TokenReads() {}
+
+  private static <T> ResultFilter<T> hidingSecrets(Function<T, T> hide) {
+    return new ResultFilter<>(Permission.ACL_WRITE::isGrantedBy, (_, value) -> hide.apply(value));
+  }
+
+  static Optional<Token> find(StateView state, AclId accessor) {
+    return AclQueries.token(state, WatchSet.NONE, accessor).value();
+  }
+
+  public record Get(AclId accessor) implements AclRead<Optional<TokenView>> {
+    @Override
+    public Indexed<Optional<TokenView>> evaluate(ReadContext context) {
+      return AclQueries.token(context.snapshot(), context.watches(), accessor)
+          .map(found -> found.map(token -> TokenView.of(context.snapshot(), token)));
+    }
+
+    @Override
+    public ResultFilter<Optional<TokenView>> filter() {
+      return hidingSecrets(found -> found.map(TokenView::withoutSecret));
+    }
+  }
+
+  /// The token with this secret, unless it has expired. The secret is the only permission needed.
+  public record Own(String secret) implements AclRead<Optional<TokenView>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public Indexed<Optional<TokenView>> evaluate(ReadContext context) {
+      Instant now = context.component(Clock.class).now();
+      return AclQueries.tokenBySecret(context.snapshot(), context.watches(), secret)
+          .map(found -> found.filter(token -> !token.isExpired(now)))
+          .map(valid -> valid.map(token -> TokenView.of(context.snapshot(), token)));
+    }
+
+    @Override
+    public String toString() {
+      return "Own[]";
+    }
+  }
+
+  /// The settings of the agent that answers, as an expanded token reports them.
+  ///
+  /// @param defaultPolicy `allow` or `deny`
+  /// @param downPolicy such as `extend-cache`
+  public record AgentPolicy(String node, String defaultPolicy, String downPolicy) {}
+
+  /// A token with the content of all its policies, also those of its roles.
+  public record ExpandedToken(
+      TokenView view, List<Policy> policies, List<RoleView> roles, AgentPolicy agent) {
+    ExpandedToken withoutSecret() {
+      return new ExpandedToken(view.withoutSecret(), policies, roles, agent);
+    }
+  }
+
+  public record Expand(AclId accessor, AgentPolicy agent)
+      implements AclRead<Optional<ExpandedToken>> {
+    @Override
+    public Indexed<Optional<ExpandedToken>> evaluate(ReadContext context) {
+      return new Get(accessor)
+          .evaluate(context)
+          .map(found -> found.map(view -> expand(context.snapshot(), view)));
+    }
+
+    private ExpandedToken expand(Snapshot state, TokenView view) {
+      List<RoleView> roles = view.roles().stream().map(role -> RoleView.of(state, role)).toList();
+      List<Policy> policies =
+          Stream.concat(
+                  view.policies().stream(),
+                  roles.stream().flatMap(role -> role.policies().stream()))
+              .distinct()
+              .toList();
+      return new ExpandedToken(view, policies, roles, agent);
+    }
+
+    @Override
+    public ResultFilter<Optional<ExpandedToken>> filter() {
+      return hidingSecrets(found -> found.map(ExpandedToken::withoutSecret));
+    }
+  }
+
+  /// @param service only tokens with an identity or a templated policy for this service; empty for
+  ///   all
+  public record All(TokenFilter links, String service) implements AclRead<List<TokenView>> {
+    @Override
+    public void validate() {
+      if (!service.isEmpty() && !links.equals(TokenFilter.ALL)) {
+        throw ApiException.refused(
+            "can only filter by one of servicename and the other parameters at a time");
+      }
+    }
+
+    @Override
+    public Indexed<List<TokenView>> evaluate(ReadContext context) {
+      return AclQueries.tokens(context.snapshot(), context.watches(), links)
+          .map(tokens ->
+              tokens.stream()
+                  .filter(token -> service.isEmpty() || isForService(token))
+                  .map(token -> TokenView.of(context.snapshot(), token))
+                  .toList());
+    }
+
+    private boolean isForService(Token token) {
+      return Stream.concat(
+              token.grants().services().stream().map(Grants.ServiceIdentity::name),
+              token.grants().templates().stream()
+                  .filter(policy -> policy.template().equals(IdentityRules.SERVICE))
+                  .map(Grants.TemplatedPolicy::name))
+          .anyMatch(name -> FoldedName.same(name, service));
+    }
+
+    @Override
+    public ResultFilter<List<TokenView>> filter() {
+      return hidingSecrets(tokens -> tokens.stream().map(TokenView::withoutSecret).toList());
+    }
+  }
+
+  /// Translates the rules of a token from before Consul 1.4.
+  public record TranslateRules(AclId accessor) implements Action<String> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.ACL_READ;
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<String> run(Context context) {
+      Token token = find(context.snapshot(), accessor).orElseThrow(AclResolver::notFound);
+      if (token.legacyRules().isEmpty()) {
+        throw AclWrite.badRequest("the token has no rules of its own");
+      }
+      return completedFuture(RuleParser.translateLegacy(token.legacyRules()));
+    }
+  }
+
+  /// A fact that decides how an agent proceeds, such as whether it forwards a request to the
+  /// primary datacenter. It is never sent to a client, so it needs no permission.
+  public interface Condition extends AclRead<Boolean> {
+    boolean holds(ReadContext context);
+
+    @Override
+    default Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    default Indexed<Boolean> evaluate(ReadContext context) {
+      return new Indexed<>(context.snapshot().index(), holds(context));
+    }
+  }
+
+  /// Whether this datacenter stores the global tokens.
+  public record AreStoredHere() implements Condition {
+    @Override
+    public boolean holds(ReadContext context) {
+      return !context.component(AclResolver.class).usesPrimary(context.snapshot());
+    }
+  }
+
+  /// Whether this is the accessor of a local token.
+  public record IsLocal(String accessor) implements Condition {
+    @Override
+    public boolean holds(ReadContext context) {
+      return AclId.parse(accessor)
+          .flatMap(id -> find(context.snapshot(), id))
+          .filter(Token::local)
+          .isPresent();
+    }
+  }
+
+  /// Whether this is the secret of a local token.
+  public record IsLocalSecret(String secret) implements Condition {
+    @Override
+    public boolean holds(ReadContext context) {
+      return AclQueries.tokenBySecret(context.snapshot(), WatchSet.NONE, secret)
+          .value()
+          .filter(Token::local)
+          .isPresent();
+    }
+
+    @Override
+    public String toString() {
+      return "IsLocalSecret[]";
+    }
+  }
+
+  /// Whether the cluster has had a management token.
+  public record IsBootstrapped() implements Condition {
+    @Override
+    public boolean holds(ReadContext context) {
+      return AclQueries.resetIndex(context.snapshot()).isPresent();
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/// The operations on sessions and their JSON. The leader creates, renews and expires sessions.
-@NullMarked
-package org.consulkv.server.session;
-
-import org.jspecify.annotations.NullMarked;

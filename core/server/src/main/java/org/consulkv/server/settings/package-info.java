@@ -1,5 +1,0 @@
-/// The settings and limits of a server.
-@NullMarked
-package org.consulkv.server.settings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Parses the numbers and flags of requests, with the error messages that clients expect.
-@NullMarked
-package org.consulkv.server.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Rules that all translations to and from Consul's formats share.
-@NullMarked
-package org.consulkv.server.translation;
-
-import org.jspecify.annotations.NullMarked;

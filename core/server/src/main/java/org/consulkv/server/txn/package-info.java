@@ -1,5 +1,0 @@
-/// Transactions.
-@NullMarked
-package org.consulkv.server.txn;
-
-import org.jspecify.annotations.NullMarked;

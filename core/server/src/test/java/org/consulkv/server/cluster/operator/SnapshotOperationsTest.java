@@ -1,0 +1,200 @@
+package org.consulkv.server.cluster.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.LogException.Reason;
+import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.blocking.BlockingQuery;
+import org.consulkv.server.engine.blocking.Waiter;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SnapshotOperationsTest {
+  @TempDir Path spool;
+
+  private final TestServer node = new TestServer();
+
+  private record Get(Key key) implements BlockingQuery<Optional<KvEntry>> {
+    @Override
+    public Indexed<Optional<KvEntry>> evaluate(Snapshot snapshot, WatchSet watches) {
+      return KvQueries.get(snapshot, watches, key);
+    }
+  }
+
+  @Test
+  void restoresTheSavedStateAndRemovesLaterChanges() throws IOException {
+    for (int i = 0; i < 30_000; i++) {
+      node.put("key" + i, "a value that takes some room " + i);
+    }
+    byte[] archive = save();
+    node.put("key7", "changed");
+    node.put("later", "x");
+    long before = node.store.snapshot().index();
+
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+
+    assertThat(value("key7")).isEqualTo("a value that takes some room 7");
+    assertThat(node.get("later")).isEmpty();
+    assertThat(node.store.snapshot().index()).isGreaterThan(before);
+  }
+
+  private final List<Long> answered = new ArrayList<>();
+
+  /// Asks and notes the index of the answer in `answered`, now or when it comes.
+  private void ask(String key, long askedIndex) {
+    Waiter<Optional<KvEntry>> waiter =
+        new Waiter<>() {
+          @Override
+          public Executor executor() {
+            return Runnable::run;
+          }
+
+          @Override
+          public void answer(Indexed<Optional<KvEntry>> result) {
+            answered.add(result.index());
+          }
+
+          @Override
+          public void fail(RuntimeException failure) {
+            throw failure;
+          }
+        };
+    var _ = node.server.blockingQueries().ask(new Get(Key.of(key)), askedIndex, waiter);
+  }
+
+  @Test
+  void answersAllBlockingQueriesEvenForAnIndexThatWasNotReachedYet() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    ask("a", Long.MAX_VALUE);
+    ask("missing", Long.MAX_VALUE);
+    assertThat(answered).isEmpty();
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    assertThat(answered).hasSize(2);
+    assertThat(node.server.blockingQueries().parked()).isZero();
+  }
+
+  @Test
+  void answersQueriesImmediatelyIfTheirIndexIsFromBeforeTheRestore() throws IOException {
+    node.put("a", "1");
+    long saved = node.get("a").orElseThrow().modifyIndex();
+    byte[] archive = save();
+    node.put("a", "2");
+    long lost = node.get("a").orElseThrow().modifyIndex();
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    long restored = node.store.snapshot().restoreIndex();
+
+    ask("a", lost);
+    assertThat(answered).containsExactly(restored);
+    ask("a", saved);
+    ask("a", restored);
+    assertThat(answered).hasSize(1);
+    ask("a", lost); // while others wait
+    assertThat(answered).containsExactly(restored, restored);
+
+    node.put("a", "3");
+    long changed = node.get("a").orElseThrow().modifyIndex();
+    assertThat(answered).containsExactly(restored, restored, changed, changed);
+  }
+
+  @Test
+  void changesNothingWhenTheArchiveIsDamaged() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    node.put("a", "2");
+    long index = node.store.snapshot().index();
+    archive[archive.length / 2] ^= 1;
+    InputStream damaged = new ByteArrayInputStream(archive);
+    assertThatThrownBy(() -> node.server.snapshots().restore(Caller.SYSTEM, damaged, spool, false))
+        .isInstanceOf(ApiException.class);
+    assertThat(value("a")).isEqualTo("2");
+    assertThat(node.store.snapshot().index()).isEqualTo(index);
+  }
+
+  @Test
+  void refusesASecondRestoreAtTheSameTime() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    SnapshotOperations snapshots = node.server.snapshots();
+    InputStream outer =
+        new FilterInputStream(new ByteArrayInputStream(archive)) {
+          @Override
+          public int read(byte[] buffer, int offset, int length) throws IOException {
+            var inner = new ByteArrayInputStream(archive);
+            assertThatThrownBy(() -> snapshots.restore(Caller.SYSTEM, inner, spool, false))
+                .hasMessage("another snapshot is being restored; try again later");
+            return super.read(buffer, offset, length);
+          }
+        };
+    snapshots.restore(Caller.SYSTEM, outer, spool, false);
+    snapshots.restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    assertThat(value("a")).isEqualTo("1");
+  }
+
+  @Test
+  void refusesARestoreWhoseTokenLostItsPermissionDuringTheUpload() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    node.put("a", "2");
+    var in = new ByteArrayInputStream(archive);
+    Authorizer nothing = Authorizer.of(List.of(), false);
+    Caller caller =
+        Caller.of(
+            () ->
+                ResolvedToken.of(
+                    in.available() == archive.length ? Authorizer.UNRESTRICTED : nothing),
+            AuditTrail.NONE);
+
+    var restore =
+        node.server.operations().run(caller, new SnapshotOperations.Restore(in, spool, false));
+
+    assertThatThrownBy(restore::join).cause().isInstanceOf(PermissionDeniedException.class);
+    assertThat(value("a")).isEqualTo("2");
+  }
+
+  @Test
+  void reportsWhyTheLogRefused() throws IOException {
+    node.put("a", "1");
+    byte[] archive = save();
+    node.log.failWith(Reason.STORAGE);
+    InputStream in = new ByteArrayInputStream(archive);
+    assertThatThrownBy(() -> node.server.snapshots().restore(Caller.SYSTEM, in, spool, false))
+        .isInstanceOf(ApiException.class)
+        .hasMessageContaining("the log cannot be written");
+    node.log.failWith(null);
+    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+  }
+
+  private byte[] save() throws IOException {
+    var out = new ByteArrayOutputStream();
+    node.server.snapshots().save().writeTo(out);
+    return out.toByteArray();
+  }
+
+  private String value(String key) {
+    return node.get(key).orElseThrow().value().toUtf8();
+  }
+}

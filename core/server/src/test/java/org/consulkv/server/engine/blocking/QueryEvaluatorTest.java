@@ -1,0 +1,186 @@
+package org.consulkv.server.engine.blocking;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.RowMeter;
+import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class QueryEvaluatorTest {
+  private final Store store = new Store();
+  private final ManualEventLoop loop = new ManualEventLoop();
+  private final ManualEventLoop otherThread = new ManualEventLoop();
+  private final BlockingQueries queries =
+      new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100);
+  private final RecordingWaiter<Long> waiter = new RecordingWaiter<>(loop);
+
+  /// Visits so many rows, and returns the index of the state.
+  private record Visiting(long rows) implements BlockingQuery<Long> {
+    @Override
+    public Indexed<Long> evaluate(Snapshot snapshot, WatchSet watches) {
+      snapshot.visit(rows);
+      return new Indexed<>(KvQueries.get(snapshot, watches, Key.of("a")).index(), snapshot.index());
+    }
+  }
+
+  private void write() {
+    var set = new KvCommand.Set(Key.of("a"), Bytes.EMPTY, store.snapshot().index());
+    store.apply(List.of(CommandCodec.encode(set)));
+  }
+
+  private void assertAnswersOnlyThroughTheOtherThread() {
+    loop.run();
+    assertThat(waiter.answers).isEmpty();
+    otherThread.run();
+    assertThat(waiter.answers).isEmpty();
+    loop.run();
+    assertThat(waiter.answers).extracting(Indexed::value).containsExactly(store.snapshot().index());
+    assertThat(queries.parked()).isZero();
+  }
+
+  @Test
+  void answersALongQueryOutsideTheEventLoop() {
+    queries.ask(new Visiting(100_000), 0, waiter);
+    assertAnswersOnlyThroughTheOtherThread();
+  }
+
+  @Test
+  void refreshesALongQueryOutsideTheEventLoop() {
+    queries.ask(new Visiting(100_000), 1, waiter);
+    otherThread.run();
+    write();
+    assertAnswersOnlyThroughTheOtherThread();
+  }
+
+  @Test
+  void expiresALongQueryOutsideTheEventLoop() {
+    ParkedQuery parked = queries.ask(new Visiting(100_000), 1, waiter);
+    otherThread.run();
+    parked.expire();
+    assertAnswersOnlyThroughTheOtherThread();
+  }
+
+  @Test
+  void expiresALongQueryBeforeItsFirstEvaluation() {
+    queries.ask(new Visiting(100_000), 1, waiter).expire();
+    assertAnswersOnlyThroughTheOtherThread();
+  }
+
+  @Test
+  void doesNotParkALongQueryThatWasCancelled() {
+    queries.ask(new Visiting(100_000), 1, waiter).cancel();
+    otherThread.run();
+    assertThat(queries.parked()).isZero();
+  }
+
+  @Test
+  void refusesAQueryWhoseResultCannotFitIntoMemory() {
+    queries.ask(new Visiting(Runtime.getRuntime().maxMemory()), 0, waiter);
+    otherThread.run();
+    loop.run();
+    assertThat(waiter.failures).singleElement().asString().contains("ask for less");
+  }
+
+  @Test
+  void endsTheWaitOfALongQueryThatIsCancelledAfterItsFirstEvaluation() {
+    ParkedQuery parked = queries.ask(new Visiting(100_000), 1, waiter);
+    otherThread.run();
+    assertThat(queries.parked()).isOne();
+
+    parked.cancel();
+
+    assertThat(queries.parked()).isZero();
+  }
+
+  @Test
+  void movesAQueryThatReportsItselfAsSlowToAnotherThread() {
+    BlockingQuery<Long> slow =
+        (snapshot, watches) -> {
+          QueryEvaluator.reportSlow();
+          return new Visiting(0).evaluate(snapshot, watches);
+        };
+
+    queries.ask(slow, 0, waiter);
+
+    assertAnswersOnlyThroughTheOtherThread();
+  }
+
+  @Test
+  void refusesLongQueriesWhileTooManyWaitForTheirEvaluation() {
+    var evaluator = new QueryEvaluator(otherThread, 100_000);
+    for (int round = 0; round < 2; round++) {
+      evaluator.execute(40_000, () -> {});
+      evaluator.execute(40_000, () -> {});
+      assertThatThrownBy(() -> evaluator.execute(40_000, () -> {}))
+          .hasMessageContaining("too many long queries");
+      otherThread.run();
+    }
+
+    evaluator.execute(1_000_000, () -> {}); // any size, if no other one waits
+    otherThread.run();
+    assertThat(otherThread.ran).isEqualTo(5);
+  }
+
+  @Test
+  void boundsOtherReadsByTheirPlace() {
+    long tooMany = Runtime.getRuntime().maxMemory();
+
+    assertThat(read(QueryEvaluator.Place.EVENT_LOOP, 10)).isEqualTo(10);
+    assertThat(read(QueryEvaluator.Place.OWN_THREAD, 100_000)).isEqualTo(100_000);
+    assertThatThrownBy(() -> read(QueryEvaluator.Place.EVENT_LOOP, 100_000))
+        .isInstanceOf(RowMeter.Exceeded.class);
+    assertThatThrownBy(() -> read(QueryEvaluator.Place.OWN_THREAD, tooMany))
+        .isInstanceOf(ApiException.class);
+  }
+
+  @Test
+  void reportsTheMemoryOfAResultToIt() {
+    AtomicLong bytes = new AtomicLong();
+    BlockingQuery<QueryEvaluator.Measured> query =
+        (snapshot, _) -> {
+          snapshot.visit(1000);
+          return new Indexed<>(1, bytes::set);
+        };
+
+    QueryEvaluator.evaluate(
+        query, store.snapshot(), WatchSet.NONE, QueryEvaluator.Place.EVENT_LOOP);
+
+    assertThat(bytes).hasValue(8000);
+  }
+
+  @Test
+  void failsALongQueryThatExpiresWhileTooManyOthersWait() {
+    var few = new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100, 1);
+    ParkedQuery parked = few.ask(new Visiting(100_000), 1, waiter);
+    otherThread.run();
+    few.evaluator().execute(0, () -> {});
+
+    parked.expire();
+    loop.run();
+
+    assertThat(waiter.failures).singleElement().asString().contains("too many long queries");
+  }
+
+  private long read(QueryEvaluator.Place place, long rows) {
+    return QueryEvaluator.bounded(
+        store.snapshot(),
+        place,
+        snapshot -> {
+          snapshot.visit(rows);
+          return rows;
+        });
+  }
+}

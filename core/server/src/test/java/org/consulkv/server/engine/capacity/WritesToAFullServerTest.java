@@ -1,0 +1,75 @@
+package org.consulkv.server.engine.capacity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.TestServer;
+import org.consulkv.server.discovery.membership.FakeClusterMembers;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Key;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class WritesToAFullServerTest {
+  private static final String VALUE = "x".repeat(10_000);
+
+  private final FakeHeap heap = new FakeHeap(1_000_000, 100_000);
+  private final TestServer one = new TestServer(new FakeClusterMembers(), heap);
+  private int written;
+
+  @BeforeEach
+  void fill() {
+    heap.rowBytes = one.store::bytes;
+    while (written < 1000) {
+      try {
+        one.put("key" + written, VALUE);
+      } catch (java.util.concurrent.CompletionException full) {
+        return;
+      }
+      written++;
+    }
+  }
+
+  @Test
+  void areRefusedBeforeTheHeapIsFull() {
+    assertThat(written).isBetween(50, 70);
+  }
+
+  @Test
+  void neverEnterTheLog() {
+    long index = one.store.snapshot().index();
+
+    assertThatThrownBy(() -> one.put("another", VALUE)).hasCauseInstanceOf(ApiException.class);
+
+    assertThat(one.store.snapshot().index()).isEqualTo(index);
+  }
+
+  @Test
+  void includeNewBindingsButNotTheirRemoval() {
+    var large =
+        new Binding(
+            List.of(),
+            new Binding.OwnCheck("n", "tcp", "h:1", Bytes.utf8(VALUE), Duration.ZERO, "critical"),
+            Duration.ZERO);
+    Key key = Key.of("key0");
+
+    assertThatThrownBy(() -> one.run(new KvWrites.Bind(key, large)).join())
+        .hasCauseInstanceOf(ApiException.class);
+    assertThat(one.run(new KvWrites.Bind(key, Binding.NONE)).join()).isTrue();
+  }
+
+  @Test
+  void succeedAgainAfterDeletions() {
+    for (int i = 0; i < 20; i++) {
+      assertThat(one.delete("key" + i)).isTrue();
+    }
+
+    assertThat(one.put("another", VALUE)).isTrue();
+    assertThat(one.get("another")).isPresent();
+  }
+}

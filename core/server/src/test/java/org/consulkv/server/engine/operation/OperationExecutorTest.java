@@ -1,0 +1,258 @@
+package org.consulkv.server.engine.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.Bytes;
+import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.permission.Rule;
+import org.consulkv.server.keyvalue.kv.KvReads;
+import org.consulkv.server.keyvalue.session.SessionOperations;
+import org.consulkv.server.mesh.configentry.ConfigOperations;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigValue;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.session.SessionCommand;
+import org.consulkv.state.session.SessionId;
+import org.consulkv.state.session.SessionOutcome;
+import org.consulkv.state.store.CommandCodec;
+import org.junit.jupiter.api.Test;
+
+class OperationExecutorTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final TestServer node = new TestServer();
+  private final OperationExecutor executor = node.server.operations();
+  private final List<String> audited = new ArrayList<>();
+
+  private final AuditTrail audit =
+      new AuditTrail() {
+        @Override
+        public void concerns(Supplier<List<String>> resources) {
+          audited.addAll(resources.get());
+        }
+
+        @Override
+        public void denied() {
+          audited.add("denied");
+        }
+      };
+
+  private static ResolvedToken token(String prefix, Access access) {
+    return ResolvedToken.of(
+        Authorizer.of(List.of(Rule.prefix(Resource.KEY, prefix, access)), false));
+  }
+
+  private Caller caller(String prefix, Access access) {
+    return Caller.of(() -> token(prefix, access), audit);
+  }
+
+  private record Touch(String key, boolean current) implements Action<String> {
+    @Override
+    public void validate() {
+      if (key.isEmpty()) {
+        throw new ApiException(ErrorKind.BAD_REQUEST, "no key");
+      }
+    }
+
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Access.WRITE, Key.of(key));
+    }
+
+    @Override
+    public List<String> resources() {
+      return List.of("key:" + key);
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return current;
+    }
+
+    @Override
+    public CompletableFuture<String> run(Context context) {
+      return context.propose(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0)).thenApply(_ -> key);
+    }
+  }
+
+  @Test
+  void runsAndAuditsAPermittedAction() {
+    assertThat(executor.run(caller("a/", Access.WRITE), new Touch("a/1", false)))
+        .isCompletedWithValue("a/1");
+    assertThat(audited).containsExactly("key:a/1");
+  }
+
+  @Test
+  void namesWhatIsMissingAndChangesNothing() {
+    long index = executor.index();
+    assertThatThrownBy(
+            () -> executor.run(caller("a/", Access.READ), new Touch("a/1", false)).join())
+        .isInstanceOfSatisfying(
+            PermissionDeniedException.class,
+            denied ->
+                assertThat(denied.getMessage())
+                    .endsWith("lacks permission 'key:write' on \"a/1\""));
+    assertThat(executor.index()).isEqualTo(index);
+    assertThat(audited).containsExactly("key:a/1", "denied");
+  }
+
+  @Test
+  void validatesBeforeItAuthorizes() {
+    assertThatThrownBy(() -> executor.run(caller("a/", Access.READ), new Touch("", false)).join())
+        .hasMessage("no key");
+  }
+
+  @Test
+  void resolvesTheTokenAgainAfterWaitingForTheCurrentState() {
+    var token = new AtomicReference<>(token("a/", Access.WRITE));
+    node.log.lead(false);
+    CompletableFuture<String> result =
+        executor.run(Caller.of(token::get, audit), new Touch("a/1", true));
+    assertThat(result).isNotDone();
+
+    token.set(token("b/", Access.WRITE));
+    node.log.lead(true);
+    node.time.advance(Duration.ofSeconds(1));
+    assertThat(result)
+        .failsWithin(TIMEOUT)
+        .withThrowableThat()
+        .withCauseInstanceOf(PermissionDeniedException.class);
+  }
+
+  @Test
+  void deniesAConfigurationEntryWithoutWaitingForALeader() {
+    node.log.lead(false);
+    var put =
+        new ConfigOperations.Put(
+            ConfigEntry.of(ConfigEntry.SERVICE_DEFAULTS, "web", ConfigValue.Fields.NONE),
+            OptionalLong.empty());
+
+    assertThatThrownBy(() -> executor.run(caller("a/", Access.WRITE), put).getNow(null))
+        .isInstanceOf(PermissionDeniedException.class);
+    assertThat(audited).containsExactly("service-defaults:web", "denied");
+  }
+
+  private record FindThread() implements Action<Thread> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public boolean needsCurrentState(Context context) {
+      return true;
+    }
+
+    @Override
+    public CompletableFuture<Thread> run(Context context) {
+      return CompletableFuture.completedFuture(Thread.currentThread());
+    }
+  }
+
+  @Test
+  void runsNoActionOnTheThreadThatEndsTheWaitForTheCurrentState() {
+    node.log.lead(false);
+    CompletableFuture<Thread> thread = executor.run(Caller.SYSTEM, new FindThread());
+
+    node.log.lead(true);
+    node.time.advance(Duration.ofSeconds(1));
+    assertThat(thread).succeedsWithin(TIMEOUT).isNotSameAs(Thread.currentThread());
+  }
+
+  @Test
+  void filtersTheResultOfARead() {
+    var _ = node.put("a/1", "");
+    var _ = node.put("b/1", "");
+    assertThat(executor.read(caller("a/", Access.READ), new KvReads.Entries(Key.of(""))).value())
+        .extracting(entry -> entry.key().text())
+        .containsExactly("a/1");
+  }
+
+  @Test
+  void sharesAReadOnlyBetweenCallersThatGetTheSameResult() {
+    var read = new KvReads.Entries(Key.of(""));
+    assertThat(executor.prepare(caller("", Access.READ), read))
+        .isEqualTo(executor.prepare(Caller.SYSTEM, read));
+    assertThat(executor.prepare(caller("a/", Access.READ), read))
+        .isEqualTo(executor.prepare(caller("a/", Access.READ), read))
+        .isNotEqualTo(executor.prepare(caller("b/", Access.READ), read))
+        .isNotEqualTo(executor.prepare(Caller.SYSTEM, read));
+  }
+
+  private record Unfiltered() implements Read<Boolean> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public Indexed<Boolean> evaluate(ReadContext context) {
+      return new Indexed<>(1, Permission.ACL_WRITE.isGrantedBy(context.authorizer()));
+    }
+
+    @Override
+    public ResultFilter<Boolean> filter() {
+      return ResultFilter.none();
+    }
+  }
+
+  @Test
+  void givesNoPermissionsToAReadThatAllCallersShare() {
+    assertThatThrownBy(() -> executor.read(caller("a/", Access.READ), new Unfiltered()))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void authorizesTheEndOfAnUnknownSessionWithTheCurrentState() {
+    var id = new SessionId(new UUID(1, 2));
+    node.log.lead(false);
+    CompletableFuture<Void> destroyed =
+        executor.run(caller("a/", Access.WRITE), new SessionOperations.Destroy(id.text()));
+
+    // A new leader applies the commands of its predecessor after it has received the request.
+    node.log.lead(true);
+    var session =
+        new Session(
+            id,
+            "",
+            "node1",
+            Duration.ZERO,
+            Session.Behavior.RELEASE,
+            "",
+            List.of(),
+            null,
+            null,
+            0,
+            0);
+    assertThat(node.log.propose(CommandCodec.encode(new SessionCommand.Create(session))).join())
+        .isInstanceOf(SessionOutcome.Created.class);
+    node.time.advance(Duration.ofSeconds(1));
+    assertThat(destroyed)
+        .failsWithin(TIMEOUT)
+        .withThrowableThat()
+        .withCauseInstanceOf(PermissionDeniedException.class);
+  }
+}

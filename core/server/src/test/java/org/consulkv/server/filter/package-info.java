@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.server.filter;
-
-import org.jspecify.annotations.NullMarked;

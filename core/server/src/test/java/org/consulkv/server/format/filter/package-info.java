@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.server.format.filter;
+
+import org.jspecify.annotations.NullMarked;

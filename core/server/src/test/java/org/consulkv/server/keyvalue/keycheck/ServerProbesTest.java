@@ -1,0 +1,39 @@
+package org.consulkv.server.keyvalue.keycheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.state.Command;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class ServerProbesTest {
+  @Test
+  void dropsTheResultsOfAnEarlierLeadershipAndKeepsTheStatus() {
+    var keys = new BoundKeys();
+    keys.propose(new Command.RaiseVersion(StateVersion.KEY_PROBES));
+    keys.put("k", BoundKeys.tcp("{}").withNode(OwnCheck.SERVERS));
+    String id = keys.bound("k").ownId();
+    List<ServerProbes.Term> terms = new ArrayList<>();
+    var probes =
+        new ServerProbes(keys.node.server.writes(), keys.node.store::snapshot, new VirtualTime());
+    probes.runWith(term -> {
+      terms.add(term);
+      return () -> {};
+    });
+    probes.start();
+    assertThat(terms.getFirst().status(id)).isEmpty();
+    terms.getFirst().report(List.of(new CheckResult(id, "passing", ""))).join();
+
+    probes.stop();
+    probes.start();
+    terms.getFirst().report(List.of(new CheckResult(id, "critical", ""))).join();
+
+    assertThat(terms.get(1).status(id)).contains("passing");
+    assertThat(keys.health("k").isPassing()).isTrue();
+  }
+}

@@ -1,0 +1,58 @@
+package org.consulkv.server.security.acl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.consulkv.ports.Bytes;
+import org.consulkv.state.acl.AclEntry;
+import org.consulkv.state.acl.AclId;
+import org.consulkv.state.acl.Policy;
+import org.consulkv.state.acl.Token;
+import org.junit.jupiter.api.Test;
+
+class ReplicaDigestTest {
+  private static final ReplicaDigest EMPTY = new ReplicaDigest(Map.of(), Map.of(), Map.of());
+
+  private final AclServer primary = new AclServer();
+
+  /// A replica that has the anonymous token counts as complete.
+  @Test
+  void sendsTheAnonymousTokenLast() {
+    List<AclEntry> entries = EMPTY.changesTo(primary.state(), true).command().entries();
+
+    assertThat(entries)
+        .map(entry -> entry instanceof Token token ? token.secret() : "policy")
+        .containsExactly("policy", "policy", AclServer.MANAGEMENT, Token.ANONYMOUS_SECRET);
+  }
+
+  @Test
+  void sendsAnEntryAloneIfItIsLargerThanABatch() {
+    primary.writes.createPolicy("a", "x".repeat(600_000), "", List.of()).join();
+
+    PrimaryDatacenter.Changes changes = EMPTY.changesTo(primary.state(), true);
+
+    assertThat(changes.command().entries())
+        .map(entry -> ((Policy) entry).name())
+        .containsExactly("a");
+    assertThat(changes.complete()).isFalse();
+  }
+
+  @Test
+  void isIncompleteWhileDeletionsOfAnyKindRemain() {
+    Map<AclId, Bytes> many = new HashMap<>();
+    for (int i = 0; i < 4_097; i++) {
+      many.put(new AclId(new UUID(7, i)), Bytes.EMPTY);
+    }
+
+    assertThat(
+            List.of(
+                new ReplicaDigest(many, Map.of(), Map.of()),
+                new ReplicaDigest(Map.of(), many, Map.of()),
+                new ReplicaDigest(Map.of(), Map.of(), many)))
+        .noneMatch(replica -> replica.changesTo(primary.state(), true).complete());
+    assertThat(EMPTY.changesTo(primary.state(), true).complete()).isTrue();
+  }
+}

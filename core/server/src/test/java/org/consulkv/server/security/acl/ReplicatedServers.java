@@ -1,0 +1,142 @@
+package org.consulkv.server.security.acl;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.consulkv.server.Server;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.security.acl.PrimaryDatacenter.Changes;
+import org.consulkv.server.security.acl.PrimaryDatacenter.ChangesRequest;
+import org.consulkv.server.security.acl.PrimaryDatacenter.GlobalToken;
+import org.consulkv.server.security.acl.PrimaryDatacenter.TokenRequest;
+import org.consulkv.server.security.replication.ReplicationSource;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.acl.Token;
+import org.consulkv.state.store.Store;
+import org.consulkv.testkit.log.DirectLog;
+import org.consulkv.testkit.time.SeededRandomSource;
+import org.consulkv.testkit.time.VirtualTime;
+
+/// The leaders of a primary and a secondary datacenter on one thread, in virtual time.
+final class ReplicatedServers implements PrimaryDatacenter {
+  static final String ROOT = "root";
+  static final Duration TTL = Duration.ofSeconds(30);
+
+  final VirtualTime time = new VirtualTime();
+  final Server primary;
+  final Server secondary;
+  final AclSettings settings;
+  String replicationToken = ROOT;
+  boolean reachable = true;
+  int calls;
+  final ReplicationSource source;
+
+  ReplicatedServers(boolean replicatesTokens, String downPolicy) {
+    primary = start(new AclSettings(true, false, "dc1", ROOT));
+    source =
+        new ReplicationSource(
+            primary.config().acl(), primary.operations(), primary.calls(), Runnable::run);
+    settings =
+        new AclSettings(
+            true,
+            false,
+            "dc2",
+            "ignored",
+            false,
+            Optional.of(new AclSettings.Secondary("dc1", replicatesTokens, TTL, downPolicy)));
+    secondary = start(settings);
+    secondary.aclResolver().connect(new PrimaryTokenCache(this, time, time, settings));
+    secondary.aclReplicator().connect(this, () -> replicationToken, Runnable::run);
+  }
+
+  private Server start(AclSettings acl) {
+    Store store = new Store();
+    DirectLog<Outcome> log = new DirectLog<>(store);
+    var config =
+        ServerConfig.of(
+            "node1", "6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11", acl.datacenter(), "127.0.0.1", acl);
+    Server server =
+        Server.start(
+            log, store, time, time, new SeededRandomSource(acl.datacenter().hashCode()), config);
+    log.lead(true);
+    return server;
+  }
+
+  @Override
+  public CompletableFuture<Changes> changes(ChangesRequest request) {
+    return source.changes(request).thenApply(this::deliver);
+  }
+
+  @Override
+  public CompletableFuture<Optional<GlobalToken>> resolve(TokenRequest request) {
+    calls++;
+    return source.resolve(request).thenApply(this::deliver);
+  }
+
+  private <T> T deliver(T answer) {
+    if (!reachable) {
+      throw new ApiException(ErrorKind.REFUSED, "No path to datacenter");
+    }
+    return answer;
+  }
+
+  void advanceSeconds(int seconds) {
+    time.advance(Duration.ofSeconds(seconds));
+  }
+
+  /// A global token with a new policy.
+  Token token(String rules, String... datacenters) {
+    String name = "policy" + primary.reads().snapshot().index();
+    new AclClient(primary).createPolicy(name, "", rules, List.of(datacenters)).join();
+    return new AclClient(primary)
+        .createToken(AclServer.newToken("", AclServer.policies(name)))
+        .join();
+  }
+
+  static CompletableFuture<Token> localToken(Server server) {
+    return new AclClient(server)
+        .createToken(
+            new NewToken(
+                "",
+                "",
+                "",
+                List.of(),
+                AclServer.policies("global-management"),
+                true,
+                "",
+                "",
+                Duration.ZERO,
+                null));
+  }
+
+  /// Resolves a token in the secondary datacenter.
+  ResolvedToken resolved(String secret) {
+    Snapshot state = secondary.reads().snapshot();
+    secondary.aclResolver().load(state, secret).join();
+    return secondary.aclResolver().resolve(state, secret);
+  }
+
+  /// The token's access to `operator` in the secondary datacenter, or the error message.
+  String access(String secret) {
+    try {
+      Authorizer caller = resolved(secret).authorizer();
+      return Stream.of(Access.WRITE, Access.READ)
+          .filter(access -> caller.allows(Resource.OPERATOR, access))
+          .findFirst()
+          .orElse(Access.DENY)
+          .word();
+    } catch (ApiException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}
