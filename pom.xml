@@ -31,6 +31,7 @@
     <module>core/base</module>
     <module>core/ports</module>
     <module>tests/testkit</module>
+    <module>core/limits</module>
     <module>core/hcl</module>
     <module>core/pki</module>
     <module>core/rpc</module>

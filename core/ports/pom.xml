@@ -9,7 +9,7 @@
   </parent>
   <artifactId>consul-kv-ports</artifactId>
   <name>consul-kv-ports</name>
-  <description>Ports to the outside world: clock, timers, randomness, the replicated log; bytes, limits, invariants</description>
+  <description>Ports to the outside world: clock, timers, randomness, the replicated log and calls between agents</description>
 
   <dependencies>
     <dependency>
@@ -20,10 +20,6 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
     </dependency>
   </dependencies>
 </project>

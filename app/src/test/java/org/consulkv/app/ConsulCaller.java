@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.consulrpc.api.ErrorTexts;
 import org.consulkv.consulrpc.method.ConsulMethods;
@@ -12,8 +14,6 @@ import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MsgReader;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 

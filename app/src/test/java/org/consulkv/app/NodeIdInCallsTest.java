@@ -3,8 +3,8 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.sync.CatalogCalls;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

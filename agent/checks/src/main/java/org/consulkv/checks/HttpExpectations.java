@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.limits.regex.Regex;
 
 /// The conditions under which the response to an HTTP check passes.
 ///

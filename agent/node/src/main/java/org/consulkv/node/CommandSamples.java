@@ -2,10 +2,10 @@ package org.consulkv.node;
 
 import java.util.Arrays;
 import java.util.function.IntFunction;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.store.CommandCodec;
 
 /// Timing metrics of commands under Consul's names, by kind of command.

@@ -3,11 +3,11 @@ package org.consulkv.node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.StateMachine;
 
 /// Measures under Consul's names how long the state takes to apply commands, and to capture, write

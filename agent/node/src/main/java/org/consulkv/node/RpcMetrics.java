@@ -3,13 +3,13 @@ package org.consulkv.node;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consensus.RaftObserver;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 

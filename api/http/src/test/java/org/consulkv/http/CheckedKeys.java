@@ -5,7 +5,7 @@ import static org.consulkv.http.RunningApi.MANAGEMENT;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;

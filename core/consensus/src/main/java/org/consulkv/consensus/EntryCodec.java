@@ -3,7 +3,7 @@ package org.consulkv.consensus;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 
 /// Encoding of a log entry: a version byte, then each command preceded by its length as a varint.

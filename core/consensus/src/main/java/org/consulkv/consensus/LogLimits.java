@@ -1,6 +1,6 @@
 package org.consulkv.consensus;
 
-import org.consulkv.ports.HeapShare;
+import org.consulkv.limits.memory.HeapShare;
 
 /// Limits of the command queue and of log entries.
 ///

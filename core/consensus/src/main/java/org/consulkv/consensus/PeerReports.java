@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package org.consulkv.consensus;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// Decides with which servers this one exchanges Raft messages. Servers that were lost before a
 /// cluster was recovered may start again with their old logs; they and the servers of the recovered

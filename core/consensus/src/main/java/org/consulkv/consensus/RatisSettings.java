@@ -11,7 +11,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
-import org.consulkv.ports.HeapShare;
+import org.consulkv.limits.memory.HeapShare;
 
 /// All settings of Ratis 3.3.0 that this project depends on, each with its reason. Check them again
 /// with every upgrade of Ratis.

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.ports.StateMachine.SnapshotImage;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// A [RaftState] whose values a test sets.
 final class FakeRaftState implements RaftState {

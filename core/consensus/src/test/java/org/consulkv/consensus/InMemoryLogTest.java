@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;

@@ -3,7 +3,7 @@ package org.consulkv.consensus;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// A filter that accepts every server, and lets a test observe the messages that pass it.
 ///

@@ -3,6 +3,7 @@ package org.consulkv.ports;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 
 /// An ordered log of commands that is replicated to a majority of servers. Every server applies the
 /// commands to its [StateMachine].

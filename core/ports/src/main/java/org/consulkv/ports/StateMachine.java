@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 
 /// The state to which a replicated log applies its commands, in the same order on every server.
 ///

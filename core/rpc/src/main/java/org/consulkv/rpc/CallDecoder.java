@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.TooLongFrameException;
 import java.util.function.ToLongFunction;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Splits the bytes of a connection for calls into frames. A request that is longer than its method

@@ -1,6 +1,6 @@
 package org.consulkv.rpc;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 
 /// The messages of an incoming connection for calls, independent of their encoding. A codec passes

@@ -3,7 +3,7 @@ package org.consulkv.rpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Splits the received bytes into frames, each preceded by its length. A long frame that is

@@ -20,7 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.consulkv.ports.ConnectionsByAddress;
+import org.consulkv.limits.connections.ConnectionsByAddress;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,7 +3,7 @@ package org.consulkv.server;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.server.engine.operation.Action;

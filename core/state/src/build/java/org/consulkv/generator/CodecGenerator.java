@@ -339,7 +339,7 @@ public final class CodecGenerator {
     if (field.isPacked()) {
       throw new IllegalArgumentException(field.getFullName() + " needs [packed = false]");
     }
-    String bytes = "org.consulkv.ports.Bytes";
+    String bytes = "org.consulkv.base.binary.Bytes";
     if (number(field.getOptions(), KEY) != 0) {
       String key = "org.consulkv.state.kv.Key";
       return new Type(

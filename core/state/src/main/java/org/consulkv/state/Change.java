@@ -1,6 +1,6 @@
 package org.consulkv.state;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// One row that a command added, changed or removed; or the removal of a large [tree][#isTree].

@@ -2,8 +2,8 @@ package org.consulkv.state;
 
 import java.util.Optional;
 import java.util.function.Function;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// An order in which a table keeps its rows, and a way to find them. The first index of a table is

@@ -2,7 +2,7 @@ package org.consulkv.state;
 
 import java.util.Iterator;
 import java.util.function.Consumer;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The rows below a prefix that one command has detached from a table.
 ///

@@ -1,7 +1,7 @@
 package org.consulkv.state;
 
 import java.util.zip.CRC32C;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.codec.MessageCodec;
 import org.consulkv.state.codec.MessageWriter;
 

@@ -1,7 +1,7 @@
 package org.consulkv.state;
 
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.TreeScan;

@@ -3,7 +3,7 @@ package org.consulkv.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RadixTxn;
 import org.consulkv.state.radix.TreeScan;

@@ -6,7 +6,7 @@ import static org.consulkv.state.TestStore.ALICE;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.codec.CommandGen;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;

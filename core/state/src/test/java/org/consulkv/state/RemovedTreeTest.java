@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;

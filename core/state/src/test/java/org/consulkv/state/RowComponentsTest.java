@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;

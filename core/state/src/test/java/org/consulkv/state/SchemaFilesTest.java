@@ -23,7 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.BindingTables;

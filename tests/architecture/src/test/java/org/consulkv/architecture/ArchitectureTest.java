@@ -41,6 +41,7 @@ class ArchitectureTest {
         .resideInAnyPackage(
             "org.consulkv.state..",
             "org.consulkv.ports..",
+            "org.consulkv.base.binary",
             "org.consulkv.base.digest",
             "org.consulkv.base.text..",
             "java.lang..",
@@ -64,7 +65,7 @@ class ArchitectureTest {
             "org.consulkv.gossip.swim..",
             "org.consulkv.gossip.serf..",
             "org.consulkv.gossip.wire..",
-            "org.consulkv.ports.msgpack..",
+            "org.consulkv.base.msgpack..",
             "org.consulkv.gossip.coordinate..")
         .should()
         .dependOnClassesThat()
@@ -101,7 +102,7 @@ class ArchitectureTest {
 
   @Test
   void onlyItsParserCallsTheLibraryForRegularExpressions() {
-    onlyIn("com.google.re2j..", "org.consulkv.ports.regex..");
+    onlyIn("com.google.re2j..", "org.consulkv.limits.regex..");
   }
 
   /// Only one package of the agent uses gossip; the others see members and servers.

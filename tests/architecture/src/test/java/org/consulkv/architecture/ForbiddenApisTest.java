@@ -80,7 +80,17 @@ class ForbiddenApisTest {
   @Test
   void modulesThatEveryServerLoadsCalculateDurationsWithoutBigDecimal() throws Exception {
     List<Path> modules =
-        Stream.of("ports", "rpc", "consensus", "server", "gossip", "config", "node", "http", "dns")
+        Stream.of(
+                "ports",
+                "limits",
+                "rpc",
+                "consensus",
+                "server",
+                "gossip",
+                "config",
+                "node",
+                "http",
+                "dns")
             .map(Repository::module)
             .toList();
     assertThat(violations(modules, "durations.txt")).isEmpty();

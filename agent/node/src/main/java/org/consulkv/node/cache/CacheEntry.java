@@ -6,9 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.node.cache.Fetcher.FetchResult;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /// A cached answer, and the readers that wait for it.

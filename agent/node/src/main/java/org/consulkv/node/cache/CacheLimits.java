@@ -2,8 +2,8 @@ package org.consulkv.node.cache;
 
 import java.time.Duration;
 import org.consulkv.config.CacheConfig;
-import org.consulkv.ports.HeapShare;
-import org.consulkv.ports.TokenBucket;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.rate.TokenBucket;
 
 /// The limits of a cache.
 ///

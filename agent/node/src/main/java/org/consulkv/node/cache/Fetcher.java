@@ -1,7 +1,7 @@
 package org.consulkv.node.cache;
 
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// Fetches an answer from a server.
 @FunctionalInterface

@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.ports.Bytes;
 
 /// An address to join: `host`, `host:port` or `[v6]:port`, where the host is an address or a name.
 ///

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.GossipConfig;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.MirroredFile;
-import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.event.UserEvent;
-import org.consulkv.ports.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,12 +4,12 @@ import java.util.Base64;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.KeyOperation;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
-import org.consulkv.ports.Bytes;
 
 /// Lists or changes the keyrings of all members of a pool.
 final class PoolKeyring {

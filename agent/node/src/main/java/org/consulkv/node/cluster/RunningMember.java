@@ -1,7 +1,7 @@
 package org.consulkv.node.cluster;
 
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A member of the LAN pool that runs, and its statement of the key for which it requests a

@@ -4,13 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.event.UserEvent;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Encodes user events as Serf events, which have no ids and filters.
 final class UserEventCodec {

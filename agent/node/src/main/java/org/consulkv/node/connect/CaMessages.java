@@ -1,8 +1,8 @@
 package org.consulkv.node.connect;
 
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.connect.CaCalls.SignResult;
-import org.consulkv.ports.Bytes;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.mesh.ca.CaClient.Signed;

@@ -4,7 +4,7 @@ import static org.consulkv.server.engine.error.ApiException.refused;
 
 import java.util.Collection;
 import java.util.Map;
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.limits.regex.Regex;
 import org.consulkv.server.engine.error.ApiException;
 
 /// Decides whether an event is for this node. The regular expressions have RE2's syntax and match

@@ -1,7 +1,7 @@
 package org.consulkv.node.event;
 
 import java.util.UUID;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// An event that a user fired.
 ///

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 
 /// The current fence of each node: a random number that its agent's writes must carry. Fences are

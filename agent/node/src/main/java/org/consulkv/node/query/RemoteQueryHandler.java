@@ -1,11 +1,11 @@
 package org.consulkv.node.query;
 
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.query.QueryCalls.Instances;
 import org.consulkv.node.query.QueryCalls.RemoteQuery;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.PreparedQueries;

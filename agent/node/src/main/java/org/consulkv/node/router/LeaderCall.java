@@ -3,8 +3,8 @@ package org.consulkv.node.router;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.router.Router.Leadership;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
 

@@ -2,8 +2,8 @@ package org.consulkv.node.router;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;

@@ -2,7 +2,7 @@ package org.consulkv.node.router;
 
 import java.time.Duration;
 import java.util.function.Predicate;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// A call to another agent.
 ///

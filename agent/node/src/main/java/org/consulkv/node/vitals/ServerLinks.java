@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.Member;
@@ -26,7 +27,6 @@ import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
 import org.consulkv.node.vitals.VitalsCalls.Link;
 import org.consulkv.node.vitals.VitalsCalls.VitalsQuery;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcClient;
 

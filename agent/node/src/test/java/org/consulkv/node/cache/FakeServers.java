@@ -3,8 +3,8 @@ package org.consulkv.node.cache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.cache.Fetcher.FetchResult;
-import org.consulkv.ports.Bytes;
 
 /// Servers with one value that answer fetches like blocking queries.
 final class FakeServers implements Fetcher {

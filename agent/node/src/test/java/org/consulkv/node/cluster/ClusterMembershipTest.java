@@ -11,13 +11,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.metrics.MetricsDump;
-import org.consulkv.ports.Bytes;
 import org.consulkv.server.engine.error.ApiException;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package org.consulkv.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.UUID;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.event.UserEvent;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 import org.junit.jupiter.api.Test;
 
 class UserEventCodecTest {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package org.consulkv.consulrpc.api;
 
 import java.time.Duration;
 import java.util.regex.Pattern;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 

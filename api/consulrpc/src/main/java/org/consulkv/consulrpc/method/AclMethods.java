@@ -8,9 +8,9 @@ import static org.consulkv.consulrpc.api.ApiRequest.put;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.route.InternalRoutes;
-import org.consulkv.ports.Bytes;
 import org.consulkv.server.security.acl.AclResolver;
 
 /// Access control: its API, and the calls with which an agent resolves a token for its own

@@ -6,10 +6,10 @@ import static org.consulkv.consulrpc.api.ApiRequest.post;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.node.Agent;
 import org.consulkv.pki.SigningRequest;
-import org.consulkv.ports.Bytes;
 
 /// The methods that sign certificates for Consul's agents and their services.
 final class CertificateMethods {

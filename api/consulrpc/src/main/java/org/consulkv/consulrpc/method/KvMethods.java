@@ -10,10 +10,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.http.route.ApiConfig;
-import org.consulkv.ports.Bytes;
 
 /// Keys, transactions and sessions.
 final class KvMethods {

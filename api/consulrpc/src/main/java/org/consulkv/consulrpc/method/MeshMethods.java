@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.http.connect.IntentionRoutes;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.catalog.Service;
 
 /// Intentions, discovery chains and the certificate authority, and the lists from which an agent

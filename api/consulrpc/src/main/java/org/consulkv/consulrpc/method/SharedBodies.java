@@ -3,9 +3,9 @@ package org.consulkv.consulrpc.method;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.JsonBody;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 
 /// Gives equal long answers the same [JsonBody]. When a change wakes the blocking queries of
 /// thousands of agents, their answer is then in memory once, and is converted once.

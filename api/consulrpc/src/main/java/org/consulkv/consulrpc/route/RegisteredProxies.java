@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.pki.Blake2b;
-import org.consulkv.ports.Bytes;
 import org.consulkv.server.discovery.catalog.ProxyJson;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.MessageWriter;
 
 /// Converts an instance from the JSON of `/v1/health/service` to Consul's protobuf message. As in

@@ -20,9 +20,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.WireEncoder;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.jspecify.annotations.Nullable;
 

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.OutputBudget;
-import org.consulkv.ports.WorkerThreads;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.limits.turns.WorkerThreads;
 
 /// Converts answers of the API to views. Equal answers share one, so agents with different tokens
 /// and the same permissions cost one conversion, and its memory once.

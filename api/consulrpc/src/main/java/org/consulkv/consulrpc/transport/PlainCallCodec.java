@@ -6,8 +6,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.util.Optional;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.consulrpc.transport.RequestReader.Received;
-import org.consulkv.ports.msgpack.MalformedException;
 
 /// Carries calls directly on a connection. Replies are sent as their calls end.
 ///

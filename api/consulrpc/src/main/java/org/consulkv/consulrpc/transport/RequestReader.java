@@ -3,12 +3,12 @@ package org.consulkv.consulrpc.transport;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgScanner;
 import org.consulkv.consulrpc.transport.CallFormat.Header;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgScanner;
 import org.consulkv.rpc.CallMessage;
 import org.jspecify.annotations.Nullable;
 

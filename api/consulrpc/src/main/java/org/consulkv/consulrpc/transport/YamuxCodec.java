@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.consulrpc.transport.RequestReader.Received;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.HeapShare;
-import org.consulkv.ports.msgpack.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /// The server's side of yamux, after its public specification. The caller opens streams, and each

@@ -20,10 +20,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.Set;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.HeapShare;
-import org.consulkv.ports.msgpack.MsgWriter;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 

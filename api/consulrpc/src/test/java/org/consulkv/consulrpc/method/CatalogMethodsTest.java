@@ -3,7 +3,7 @@ package org.consulkv.consulrpc.method;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.consulkv.ports.msgpack.MsgWriter;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

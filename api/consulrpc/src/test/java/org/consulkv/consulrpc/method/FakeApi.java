@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.consulrpc.route.RegisteredProxies;
 import org.consulkv.consulrpc.wire.JsonBody;
@@ -13,7 +14,6 @@ import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.http.forward.ForwardedResponse;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
 
 /// The translations in front of an API with one fixed answer. JSON has single quotes here.

@@ -1,8 +1,8 @@
 package org.consulkv.dns.forward;
 
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.message.DnsQuery;
-import org.consulkv.ports.Bytes;
 
 /// A question that one agent forwards to another, with the settings that determine the answer.
 ///

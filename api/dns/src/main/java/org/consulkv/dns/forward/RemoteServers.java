@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.forward.DnsCalls.DnsMessage;
 import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
 import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
 import org.consulkv.dns.message.TokenProblem;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheKey;
 import org.consulkv.node.cache.CacheLimits;
@@ -21,8 +23,6 @@ import org.consulkv.node.cache.CachedResponse;
 import org.consulkv.node.cache.Fetcher.FetchResult;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.HeapShare;
 import org.consulkv.server.security.acl.AclResolver;
 
 /// Forwards questions to servers that can answer them.

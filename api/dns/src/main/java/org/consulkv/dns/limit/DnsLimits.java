@@ -1,7 +1,7 @@
 package org.consulkv.dns.limit;
 
 import java.time.Duration;
-import org.consulkv.ports.HeapShare;
+import org.consulkv.limits.memory.HeapShare;
 
 /// Limits of the DNS interface that cannot be configured.
 public final class DnsLimits {

@@ -12,7 +12,7 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
-import org.consulkv.ports.ConnectionSlots;
+import org.consulkv.limits.connections.ConnectionSlots;
 
 /// Receives the questions of a TCP connection. They may be answered in any order.
 ///

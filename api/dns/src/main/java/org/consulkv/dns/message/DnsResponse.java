@@ -6,9 +6,9 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.message.ResponsePartsCodec.ResponseParts;
-import org.consulkv.ports.Bytes;
 
 /// A response that is encoded once, and written any number of times, each time with the id of
 /// another query and in another order.

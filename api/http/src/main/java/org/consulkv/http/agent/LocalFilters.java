@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.consulkv.ports.HeapShare;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.format.filter.Filter;
 

@@ -3,8 +3,8 @@ package org.consulkv.http.forward;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.route.RequestOrigin;
-import org.consulkv.ports.Bytes;
 
 /// A request that one agent forwards to another.
 ///

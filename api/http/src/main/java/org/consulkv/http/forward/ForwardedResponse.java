@@ -1,8 +1,8 @@
 package org.consulkv.http.forward;
 
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.CacheStatus;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.function.IntPredicate;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.MemoryBudget;
 
 /// The message at the start of a stream, preceded by its length in four bytes.
 public final class LengthPrefixed {

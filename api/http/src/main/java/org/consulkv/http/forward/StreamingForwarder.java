@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiCall;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
-import org.consulkv.ports.Bytes;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 

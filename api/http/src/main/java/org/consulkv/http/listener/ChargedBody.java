@@ -2,7 +2,7 @@ package org.consulkv.http.listener;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.OutputBudget;
 
 /// A streamed body that counts in the [OutputBudget] until it is closed. The budget can stop it
 /// while it waits for its client.

@@ -1,7 +1,7 @@
 package org.consulkv.http.listener;
 
 import io.netty.channel.Channel;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 
 /// Carries a [ClientExchange]: a connection of HTTP/1, or a stream of HTTP/2. It only frames bytes;
 /// the rules for bodies and responses are in the exchange.

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Passes frames to Netty's codec one by one, and applies the rules that [RequestDecoder] applies

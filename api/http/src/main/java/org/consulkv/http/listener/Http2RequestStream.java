@@ -23,7 +23,7 @@ import io.netty.handler.codec.http2.Http2StreamFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.PromiseNotifier;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// One stream of an HTTP/2 connection, with its request. For the exchange it is like a connection

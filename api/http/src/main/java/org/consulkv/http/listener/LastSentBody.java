@@ -6,8 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.ports.HeapShare;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.OutputBudget;
 import org.jspecify.annotations.Nullable;
 
 /// The body that an event loop sent last. A body that is sent to many clients, such as the result

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.consulkv.config.AddressConfig.UnixSocketConfig;
 import org.consulkv.config.HttpConfig;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 
 /// The configuration of a listener.
 ///

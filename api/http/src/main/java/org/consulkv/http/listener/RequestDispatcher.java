@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.Iterator;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Selects the handler of a request from its head, and decides how its body is read.

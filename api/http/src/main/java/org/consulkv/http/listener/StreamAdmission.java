@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.consulkv.ports.ConnectionsByAddress;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.limits.connections.ConnectionsByAddress;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether an HTTP/2 connection may have another stream (ADR 0482). One stream is covered

@@ -1,7 +1,7 @@
 package org.consulkv.http.listener;
 
 import io.netty.channel.Channel;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.OutputBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

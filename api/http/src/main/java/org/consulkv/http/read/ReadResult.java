@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import org.consulkv.http.listener.BoundedOutput;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
-import org.consulkv.ports.HeapShare;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.jspecify.annotations.Nullable;
 

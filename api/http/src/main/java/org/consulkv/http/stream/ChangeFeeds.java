@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiCall;
-import org.consulkv.ports.HeapShare;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;

@@ -2,8 +2,8 @@ package org.consulkv.http.txn;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.ports.Bytes;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvJson;

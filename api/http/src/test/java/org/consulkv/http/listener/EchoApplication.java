@@ -21,14 +21,15 @@ final class EchoApplication implements RequestHandlers {
   final BlockingQueue<String> disconnected = new LinkedBlockingQueue<>();
 
   static ListenerConfig config(org.consulkv.config.ListenAddress address, int maxConnections) {
-    return config(address, maxConnections, 16 * 1024, org.consulkv.ports.MemoryBudget.INPUT);
+    return config(
+        address, maxConnections, 16 * 1024, org.consulkv.limits.memory.MemoryBudget.INPUT);
   }
 
   static ListenerConfig config(
       org.consulkv.config.ListenAddress address,
       int maxConnections,
       int headerBytes,
-      org.consulkv.ports.MemoryBudget input) {
+      org.consulkv.limits.memory.MemoryBudget input) {
     return new ListenerConfig(
         List.of(address),
         List.of(),

@@ -19,7 +19,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// An HTTP client that sends exactly the given bytes.
 public final class RawClient implements AutoCloseable {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import org.consulkv.ports.HeapShare;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.junit.jupiter.api.Test;

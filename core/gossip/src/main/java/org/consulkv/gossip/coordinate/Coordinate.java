@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgWriter;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgWriter;
 
 /// A network coordinate: a position in a space in which distances are round-trip times in seconds.
 ///

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.wire.StreamMessage;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The sockets of a member: UDP and TCP on the same port.

@@ -2,6 +2,8 @@ package org.consulkv.gossip.net;
 
 import java.security.SecureRandom;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.net.PoolConfig.EncryptionMode;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.swim.SwimMessage;
@@ -10,8 +12,6 @@ import org.consulkv.gossip.wire.GossipCipher;
 import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.StreamCodec;
 import org.consulkv.gossip.wire.StreamMessage;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
 
 /// Encodes and decodes messages, encrypted if there are keys.
 ///

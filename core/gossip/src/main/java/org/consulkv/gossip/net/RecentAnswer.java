@@ -1,7 +1,7 @@
 package org.consulkv.gossip.net;
 
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The encoded state with which this member answered the last exchange. When all agents of a large

@@ -16,10 +16,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

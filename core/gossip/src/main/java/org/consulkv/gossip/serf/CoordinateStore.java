@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.coordinate.Coordinate;
 import org.consulkv.gossip.coordinate.Vivaldi;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// The network coordinates of this member and of others. Members send their own coordinate with
 /// each ack.

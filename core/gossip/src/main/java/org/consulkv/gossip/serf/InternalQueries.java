@@ -3,13 +3,13 @@ package org.consulkv.gossip.serf;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.SerfMessage.Query;
 import org.consulkv.gossip.swim.ProtocolVersions;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Answers the queries that Serf itself uses: which member has a name, and changes of the keyring.
 /// They are not reported to the agent.

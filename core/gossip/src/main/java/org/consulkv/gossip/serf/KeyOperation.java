@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 
 /// Lists or changes the keyrings of all members. It is sent as a query, which each member answers
 /// with a [Reply].

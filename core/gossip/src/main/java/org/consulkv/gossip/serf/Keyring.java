@@ -3,7 +3,7 @@ package org.consulkv.gossip.serf;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The keys that encrypt gossip. The first one is the primary key, which encrypts; all of them
 /// decrypt.

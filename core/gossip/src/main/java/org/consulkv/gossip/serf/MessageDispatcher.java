@@ -1,6 +1,8 @@
 package org.consulkv.gossip.serf;
 
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.serf.SerfMessage.JoinIntent;
 import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 import org.consulkv.gossip.serf.SerfMessage.Query;
@@ -10,8 +12,6 @@ import org.consulkv.gossip.serf.SerfMessage.State;
 import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
 
 /// Passes received messages of Serf to the part that they concern, and broadcasts those that are
 /// new.

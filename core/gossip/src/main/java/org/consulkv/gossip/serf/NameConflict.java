@@ -2,9 +2,9 @@ package org.consulkv.gossip.serf;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.NodeRecord;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the conflict when another member uses this one's name: asks all members which address

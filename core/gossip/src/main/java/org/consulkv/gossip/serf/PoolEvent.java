@@ -1,6 +1,6 @@
 package org.consulkv.gossip.serf;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// A change in the pool that is reported to the agent.
 public sealed interface PoolEvent {

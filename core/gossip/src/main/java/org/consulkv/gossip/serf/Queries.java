@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolEvent.IncomingQuery;
 import org.consulkv.gossip.serf.SerfMessage.Query;
 import org.consulkv.gossip.serf.SerfMessage.QueryResponse;
@@ -16,7 +17,6 @@ import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Queries: those of other members, which are reported and answered, and those of this member,

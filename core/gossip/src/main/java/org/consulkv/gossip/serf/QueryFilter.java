@@ -2,12 +2,12 @@ package org.consulkv.gossip.serf;
 
 import java.util.List;
 import java.util.Map;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
+import org.consulkv.limits.regex.Regex;
 import org.jspecify.annotations.Nullable;
 
 /// Restricts a query to some members. A member handles the query if all filters admit it.

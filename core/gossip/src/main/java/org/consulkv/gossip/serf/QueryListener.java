@@ -1,6 +1,6 @@
 package org.consulkv.gossip.serf;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// Receives the answers to a query of this member.
 ///

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.SerfInput.Answer;
 import org.consulkv.gossip.serf.SerfInput.FireEvent;
 import org.consulkv.gossip.serf.SerfInput.ForceLeave;
@@ -28,7 +29,6 @@ import org.consulkv.gossip.swim.Swim.Dependencies;
 import org.consulkv.gossip.swim.SwimEffect;
 import org.consulkv.gossip.swim.SwimInput;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 
 /// One member of a pool with everything that Serf adds to the membership protocol, as a step

@@ -2,10 +2,10 @@ package org.consulkv.gossip.serf;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.BroadcastQueue;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.SwimMetrics;
-import org.consulkv.ports.Bytes;
 
 /// Adds Serf's messages to packets: intents, queries and events. They take turns to come first, so
 /// that a backlog of one kind does not hold up the others.

@@ -7,6 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.SerfMessage.JoinIntent;
 import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 import org.consulkv.gossip.serf.SerfMessage.Query;
@@ -15,11 +20,6 @@ import org.consulkv.gossip.serf.SerfMessage.Relay;
 import org.consulkv.gossip.serf.SerfMessage.State;
 import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Encodes a [SerfMessage] as its type, which is one byte, and a map. The numbers of the types were
 /// observed in the traffic of Serf agents, see `docs/internals/gossip.md`.

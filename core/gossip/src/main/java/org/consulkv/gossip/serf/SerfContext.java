@@ -2,11 +2,11 @@ package org.consulkv.gossip.serf;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.BroadcastQueue;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.swim.TimerQueue;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 

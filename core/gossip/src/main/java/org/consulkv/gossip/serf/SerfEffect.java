@@ -3,10 +3,10 @@ package org.consulkv.gossip.serf;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.ports.Bytes;
 
 /// An action or notification for the driver of a [Serf].
 public sealed interface SerfEffect {

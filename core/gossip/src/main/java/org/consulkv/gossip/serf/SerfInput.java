@@ -2,11 +2,11 @@ package org.consulkv.gossip.serf;
 
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolEvent.IncomingQuery;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.ports.Bytes;
 
 /// An event or request that the driver passes to a [Serf].
 public sealed interface SerfInput {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.ports.Bytes;
 
 /// A message that Serf adds to the membership protocol.
 sealed interface SerfMessage {

@@ -3,8 +3,8 @@ package org.consulkv.gossip.swim;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.ports.Bytes;
 
 /// The address on which a member listens, the same for UDP and TCP.
 ///

@@ -1,7 +1,7 @@
 package org.consulkv.gossip.swim;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The layer above [Swim], which adds its own data to packets.
 ///

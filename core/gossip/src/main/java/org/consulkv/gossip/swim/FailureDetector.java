@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.SwimEffect.RoundTrip;
 import org.consulkv.gossip.swim.SwimEffect.SendPacket;
 import org.consulkv.gossip.swim.SwimEffect.StreamPing;
@@ -15,7 +16,6 @@ import org.consulkv.gossip.swim.SwimMessage.IndirectPing;
 import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Detects failed members: pings one member per interval, then asks other members to ping it and

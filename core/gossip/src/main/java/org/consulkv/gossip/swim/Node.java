@@ -1,6 +1,6 @@
 package org.consulkv.gossip.swim;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// A member's description of itself.
 ///

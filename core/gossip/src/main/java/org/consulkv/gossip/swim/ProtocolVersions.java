@@ -1,6 +1,6 @@
 package org.consulkv.gossip.swim;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The versions that a member supports: least, greatest and current version of the membership
 /// protocol, then of the layer above. In messages these are six bytes in this order.

@@ -4,9 +4,9 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.swim.SwimEffect.SendPacket;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
 

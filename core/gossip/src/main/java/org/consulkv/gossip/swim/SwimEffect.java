@@ -2,7 +2,7 @@ package org.consulkv.gossip.swim;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// An action or notification for the driver of a [Swim].
 public sealed interface SwimEffect {

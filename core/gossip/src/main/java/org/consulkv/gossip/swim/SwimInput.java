@@ -1,7 +1,7 @@
 package org.consulkv.gossip.swim;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// An event or request that the driver passes to a [Swim].
 public sealed interface SwimInput {

@@ -1,6 +1,6 @@
 package org.consulkv.gossip.swim;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A message of the membership protocol.

@@ -6,8 +6,8 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 
 /// Encrypts messages with AES-GCM. An encrypted message consists of a version byte, the nonce (12
 /// bytes), and the ciphertext with its authentication tag (16 bytes).

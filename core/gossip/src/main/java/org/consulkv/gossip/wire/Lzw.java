@@ -2,8 +2,8 @@ package org.consulkv.gossip.wire;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 
 /// LZW compression with 8-bit literals and codes of 9 to 12 bits, least significant bit first, as
 /// in GIF.

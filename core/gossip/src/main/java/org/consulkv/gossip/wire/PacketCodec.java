@@ -3,13 +3,13 @@ package org.consulkv.gossip.wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Invariant;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Encodes packets, which contain one or several messages and may be compressed and have a
 /// checksum. [GossipCipher] encrypts whole packets.

@@ -1,11 +1,11 @@
 package org.consulkv.gossip.wire;
 
 import java.util.Arrays;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgScanner;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgScanner;
 
 /// Collects the bytes of a message that arrives over TCP, and detects when it is complete. Only
 /// encrypted messages start with their length. The end of others is found while they arrive, in

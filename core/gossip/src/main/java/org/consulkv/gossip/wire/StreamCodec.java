@@ -3,6 +3,11 @@ package org.consulkv.gossip.wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.NodeState;
 import org.consulkv.gossip.swim.SwimMessage.Ack;
@@ -11,11 +16,6 @@ import org.consulkv.gossip.wire.StreamMessage.ProbeAnswer;
 import org.consulkv.gossip.wire.StreamMessage.Refused;
 import org.consulkv.gossip.wire.StreamMessage.State;
 import org.consulkv.gossip.wire.StreamMessage.UserMessage;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// Encodes messages for TCP connections. Only encrypted ones start with their length.
 public final class StreamCodec {

@@ -1,9 +1,9 @@
 package org.consulkv.gossip.wire;
 
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.ports.Bytes;
 
 /// A message over TCP: one from the side that connected, and at most one answer.
 public sealed interface StreamMessage {

@@ -1,5 +1,10 @@
 package org.consulkv.gossip.wire;
 
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.ProtocolVersions;
@@ -12,11 +17,6 @@ import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
 import org.consulkv.gossip.swim.SwimMessage.User;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgMap;
-import org.consulkv.ports.msgpack.MsgReader;
-import org.consulkv.ports.msgpack.MsgWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a [SwimMessage] as its type and a map.

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.KeyOperation;
 import org.consulkv.gossip.serf.KeyOperation.Summary;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.PoolEvent.Joined;
 import org.consulkv.gossip.serf.PoolEvent.User;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolSimulation.Host;
 import org.consulkv.gossip.swim.SwimConfig;
 import org.consulkv.gossip.swim.SwimMessage;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.wire.GossipCipher;
 import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.StreamAssembler;
 import org.consulkv.gossip.wire.StreamCodec;
 import org.consulkv.gossip.wire.StreamMessage;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.testkit.fuzz.FuzzTarget;
 
 /// Gossip packets and streams, with the messages of Serf inside them.

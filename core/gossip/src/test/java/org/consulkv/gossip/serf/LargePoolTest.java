@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.Node;
@@ -21,7 +22,6 @@ import org.consulkv.gossip.swim.Swim;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 

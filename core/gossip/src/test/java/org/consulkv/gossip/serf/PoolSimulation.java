@@ -13,6 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.Node;
@@ -23,9 +25,7 @@ import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.TimerQueue;
 import org.consulkv.gossip.wire.PacketCodec;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.time.SeededRandomSource;
 

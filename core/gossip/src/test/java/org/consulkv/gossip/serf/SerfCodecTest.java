@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.serf.SerfMessage.JoinIntent;
 import org.consulkv.gossip.serf.SerfMessage.LeaveIntent;
 import org.consulkv.gossip.serf.SerfMessage.Query;
@@ -14,8 +16,6 @@ import org.consulkv.gossip.serf.SerfMessage.Relay;
 import org.consulkv.gossip.serf.SerfMessage.State;
 import org.consulkv.gossip.serf.SerfMessage.UserEvent;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

@@ -4,11 +4,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolSimulation.Host;
 import org.consulkv.gossip.swim.SwimMetrics.CounterName;
 import org.consulkv.gossip.swim.SwimMetrics.GaugeName;
 import org.consulkv.gossip.swim.SwimMetrics.TimerName;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolSimulation.Host;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

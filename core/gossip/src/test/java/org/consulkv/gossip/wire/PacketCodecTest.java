@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HexFormat;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
@@ -14,8 +16,6 @@ import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.Dead;
 import org.consulkv.gossip.swim.SwimMessage.User;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
 import org.junit.jupiter.api.Test;
 
 /// The packets were recorded between two agents of Serf 0.8.2, see `docs/internals/gossip.md`.

@@ -3,8 +3,8 @@ package org.consulkv.gossip.wire;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
 import org.junit.jupiter.api.Test;
 
 class StreamCodecTest {

@@ -10,14 +10,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.MemoryBudget;
+import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The methods that other agents can call on this one.
 ///
 /// Threading: thread-safe; methods can be added while calls are handled.
 public final class RpcMethods {
+  /// The longest request of a method that states no limit. Such requests need no budget.
+  public static final int SHORT_REQUEST_BYTES = 16 * 1024;
+
   private final Map<String, RpcHandler> handlers;
   private final Map<String, RpcStreamHandler> streams;
   private final Map<String, Admission> admissions;
@@ -102,7 +104,7 @@ public final class RpcMethods {
   /// and must check the token of each call. Their requests are short, unless [#accepting] allows
   /// more. All other methods are for servers only.
   public RpcMethods openTo(CallerRole least) {
-    return new RpcMethods(this, gate, gated, new Admission(least, MemoryBudget.SMALL_BYTES));
+    return new RpcMethods(this, gate, gated, new Admission(least, SHORT_REQUEST_BYTES));
   }
 
   /// Returns a view of these methods. Methods that are added to it accept requests of this length.
@@ -115,7 +117,7 @@ public final class RpcMethods {
   public long maxRequestBytes(CallerRole caller, String method) {
     return permits(caller, method)
         ? admissions.getOrDefault(method, Admission.SERVERS).requestBytes()
-        : MemoryBudget.SMALL_BYTES;
+        : SHORT_REQUEST_BYTES;
   }
 
   public CallAudit audit() {

@@ -1,7 +1,7 @@
 package org.consulkv.ports.rpc;
 
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The response to a call whose work waits for threads that other callers share. A client agent may
 /// have only a few such calls running on a connection. A call stops counting when it waits for

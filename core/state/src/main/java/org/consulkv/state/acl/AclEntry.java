@@ -1,7 +1,7 @@
 package org.consulkv.state.acl;
 
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.codec.MessageWriter;
 
 /// A row of one of the tables of access control that users can write.

@@ -2,7 +2,7 @@ package org.consulkv.state.acl;
 
 import java.util.Optional;
 import java.util.UUID;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.session.SessionId;
 
 /// The id of a policy, role or binding rule, or the accessor id of a token. Public, unlike a

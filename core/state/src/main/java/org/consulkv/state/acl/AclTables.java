@@ -3,7 +3,7 @@ package org.consulkv.state.acl;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;

@@ -1,6 +1,6 @@
 package org.consulkv.state.ca;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The certificate authority with which servers sign certificates.
 ///

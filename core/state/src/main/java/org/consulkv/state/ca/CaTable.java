@@ -1,7 +1,7 @@
 package org.consulkv.state.ca;
 
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;

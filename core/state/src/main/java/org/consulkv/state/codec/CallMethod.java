@@ -1,7 +1,7 @@
 package org.consulkv.state.codec;
 
 import java.io.IOException;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 
 /// A method that agents call on each other. The build generates a constant for each `rpc` of a

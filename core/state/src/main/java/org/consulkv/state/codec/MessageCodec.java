@@ -1,7 +1,7 @@
 package org.consulkv.state.codec;
 
 import java.io.IOException;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 
 /// Writes and reads one kind of command, row or message between agents. The build generates the

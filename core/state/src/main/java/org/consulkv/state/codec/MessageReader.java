@@ -2,7 +2,7 @@ package org.consulkv.state.codec;
 
 import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a protobuf message and those within it from an array, and limits their nesting.

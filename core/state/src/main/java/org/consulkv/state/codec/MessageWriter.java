@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
 import java.util.zip.Checksum;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// Writes a protobuf message into one growing array. Unlike protobuf's own encoder, it does not
 /// need the size of a nested message in advance.

@@ -1,7 +1,7 @@
 package org.consulkv.state.connect;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// The certificate authority for services, as one datacenter stores it. Certificates are in PEM.

@@ -2,7 +2,7 @@ package org.consulkv.state.health;
 
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.health.KeyHealth.CheckState;
 import org.jspecify.annotations.Nullable;
 

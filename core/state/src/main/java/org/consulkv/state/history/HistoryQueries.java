@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.StateView;
 import org.consulkv.state.history.HistoryTables.Status;
 import org.consulkv.state.history.HistoryUnavailableException.Reason;

@@ -3,7 +3,7 @@ package org.consulkv.state.history;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.Index;
 import org.consulkv.state.RowHasher;

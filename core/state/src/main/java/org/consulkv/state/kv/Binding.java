@@ -2,8 +2,8 @@ package org.consulkv.state.kv;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.ProbeTarget;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.StateVersion;
 import org.jspecify.annotations.Nullable;
 

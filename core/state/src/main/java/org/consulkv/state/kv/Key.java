@@ -2,7 +2,7 @@ package org.consulkv.state.kv;
 
 import java.util.Arrays;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The key of an entry: any bytes, usually UTF-8 text with slashes. Only a prefix may be empty.
 public record Key(Bytes encoded) implements Comparable<Key> {

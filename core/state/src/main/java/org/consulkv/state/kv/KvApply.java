@@ -2,7 +2,7 @@ package org.consulkv.state.kv;
 
 import java.util.Objects;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.StateView;

@@ -1,6 +1,6 @@
 package org.consulkv.state.kv;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 
 /// A change to the key-value table. Session ids are kept as the client wrote them, because Consul's

@@ -3,7 +3,7 @@ package org.consulkv.state.kv;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.session.SessionId;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package org.consulkv.state.kv;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;

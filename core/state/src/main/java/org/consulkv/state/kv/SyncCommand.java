@@ -1,7 +1,7 @@
 package org.consulkv.state.kv;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 
 /// The steps of a sync, which changes many keys at one index. Edits that do not fit into the

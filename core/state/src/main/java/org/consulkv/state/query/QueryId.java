@@ -2,7 +2,7 @@ package org.consulkv.state.query;
 
 import java.util.Optional;
 import java.util.UUID;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.session.SessionId;
 
 /// The id of a prepared query, which the server generates.

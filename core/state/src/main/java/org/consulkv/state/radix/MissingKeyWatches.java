@@ -4,7 +4,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Watches for keys that do not exist yet: for the creation of one key, or of another key below a

@@ -2,7 +2,7 @@ package org.consulkv.state.radix;
 
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
 

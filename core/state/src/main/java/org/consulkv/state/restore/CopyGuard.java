@@ -3,7 +3,7 @@ package org.consulkv.state.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Table;

@@ -1,7 +1,7 @@
 package org.consulkv.state.restore;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 import org.jspecify.annotations.Nullable;
 

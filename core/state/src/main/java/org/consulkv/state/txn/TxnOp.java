@@ -1,7 +1,7 @@
 package org.consulkv.state.txn;
 
 import java.time.Duration;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;

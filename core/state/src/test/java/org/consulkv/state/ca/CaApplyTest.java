@@ -2,7 +2,7 @@ package org.consulkv.state.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.TestStore;
 import org.junit.jupiter.api.Test;
 

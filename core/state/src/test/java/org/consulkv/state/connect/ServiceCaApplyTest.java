@@ -3,7 +3,7 @@ package org.consulkv.state.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.radix.WatchSet;

@@ -3,7 +3,7 @@ package org.consulkv.state.kv;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Node;

@@ -3,7 +3,7 @@ package org.consulkv.state.radix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.TreeSet;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 

@@ -2,7 +2,7 @@ package org.consulkv.state.radix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.junit.jupiter.api.Test;
 

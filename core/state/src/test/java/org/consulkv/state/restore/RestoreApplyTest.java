@@ -6,7 +6,7 @@ import static org.consulkv.state.TestStore.ALICE;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.TestStore;

@@ -3,7 +3,7 @@ package org.consulkv.state.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.http.forward.ForwardedRequest;
 import org.consulkv.http.forward.ForwardedResponse;
@@ -19,7 +20,6 @@ import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.node.Agent;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.ports.Bytes;
 import org.consulkv.ports.Timers;
 
 /// An application that repeats a blocking query through its agent. The calls are those with which

@@ -10,9 +10,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.GZIPOutputStream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.tar.Tar;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// `consul snapshot restore` of a file in the format of HashiCorp Consul into a durable server.
 record ConsulRestore(int keys) implements Workload {

@@ -4,11 +4,11 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.TagCodec;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.ProtocolVersions;
-import org.consulkv.ports.Bytes;
 
 /// The identity of an agent. The first numbers are the servers.
 record Machine(int number, String id, Node node) {

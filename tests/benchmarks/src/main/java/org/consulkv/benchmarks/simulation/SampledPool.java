@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.serf.SerfEffect;
 import org.consulkv.gossip.serf.SerfInput;
@@ -14,8 +16,6 @@ import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.wire.StreamCodec;
 import org.consulkv.gossip.wire.StreamMessage;
 import org.consulkv.gossip.wire.SwimCodec;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MsgWriter;
 import org.jspecify.annotations.Nullable;
 
 /// A gossip pool in which the servers and a sample of the agents run the protocol, and the others

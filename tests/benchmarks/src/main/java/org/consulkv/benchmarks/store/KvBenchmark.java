@@ -2,7 +2,7 @@ package org.consulkv.benchmarks.store;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvQueries;

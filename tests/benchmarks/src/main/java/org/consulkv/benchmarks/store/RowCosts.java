@@ -21,7 +21,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import javax.management.JMException;
 import javax.management.ObjectName;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogCommand.Register;

@@ -22,11 +22,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
 import org.consulkv.faults.node.Credentials;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MsgWriter;
 
 /// The endless input of each connection of a flood in Consul's protocol.
 ///

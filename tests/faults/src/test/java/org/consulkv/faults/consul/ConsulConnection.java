@@ -11,10 +11,10 @@ import java.util.Arrays;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MalformedException;
+import org.consulkv.base.msgpack.MsgScanner;
 import org.consulkv.faults.node.Credentials;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MalformedException;
-import org.consulkv.ports.msgpack.MsgScanner;
 
 /// A connection to the server port in Consul's protocol.
 ///

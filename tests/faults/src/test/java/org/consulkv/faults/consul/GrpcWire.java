@@ -2,8 +2,8 @@ package org.consulkv.faults.consul;
 
 import static org.consulkv.faults.consul.ConsulWire.latin;
 
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.msgpack.MsgWriter;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 
 /// Encodes the frames of HTTP/2 (RFC 9113) with which an agent subscribes to a service.
 public final class GrpcWire {

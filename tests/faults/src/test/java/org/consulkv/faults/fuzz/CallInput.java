@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.fuzz.Corpus.Request;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 
 /// Input for one connection to the server port: some RPC calls and a heartbeat.

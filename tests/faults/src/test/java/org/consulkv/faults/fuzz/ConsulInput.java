@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
 import org.consulkv.faults.consul.RecordedCall;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 
 /// Generates the input of Consul's client agents, with changes.

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// The requests and DNS questions of the recorded scenarios in `tests/conformance/`. They cover
 /// every route, with bodies of every form.

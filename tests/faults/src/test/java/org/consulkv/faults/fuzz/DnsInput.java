@@ -1,8 +1,8 @@
 package org.consulkv.faults.fuzz;
 
 import java.util.Map;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.fuzz.Corpus.Question;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 
 /// Messages to a DNS server.

@@ -14,12 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.machine.Await;
 
 /// A server that receives malformed input, with the checks that must hold afterwards.

@@ -11,7 +11,7 @@ import java.util.zip.CRC32;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.testkit.seed.Gen;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.fuzz.Corpus.Request;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 
 /// Input for one HTTP connection: some mutated requests, and a last one after which the server

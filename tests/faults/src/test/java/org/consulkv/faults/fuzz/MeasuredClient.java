@@ -3,8 +3,8 @@ package org.consulkv.faults.fuzz;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.node.Client;
-import org.consulkv.ports.Bytes;
 import org.consulkv.testkit.seed.Gen;
 
 /// A client that uses a server while others attack it, and measures its response times.

@@ -13,10 +13,10 @@ import java.util.Map;
 import javax.net.SocketFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
-import org.consulkv.ports.Bytes;
 
 /// The secrets of secured nodes. All nodes of a test run share them.
 public final class Credentials {

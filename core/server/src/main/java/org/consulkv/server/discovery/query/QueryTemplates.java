@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.limits.regex.Regex;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;

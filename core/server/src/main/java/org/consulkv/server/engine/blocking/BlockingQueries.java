@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.consulkv.ports.HeapShare;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Place;

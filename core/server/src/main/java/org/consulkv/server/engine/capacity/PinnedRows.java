@@ -1,7 +1,7 @@
 package org.consulkv.server.engine.capacity;
 
 import java.util.function.LongConsumer;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.state.Change;
 import org.consulkv.state.RemovedTree;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;

@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.base.text.TextSearch;
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.limits.regex.Regex;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.filter.Expression.Match;

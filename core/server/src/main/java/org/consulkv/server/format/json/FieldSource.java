@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The fields of one object that a [JsonMapping] reads: from a request body, a configuration file,

@@ -8,9 +8,9 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object in a request body, read as Go does: field names are not case-sensitive, a missing

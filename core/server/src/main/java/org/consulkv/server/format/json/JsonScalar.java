@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Objects;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A type without declared parts. The constants are in [JsonTypes].

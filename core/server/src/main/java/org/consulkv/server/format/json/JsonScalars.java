@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Base64;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.hcl.SyntaxException;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Converts JSON strings and numbers to other types, as Consul does.

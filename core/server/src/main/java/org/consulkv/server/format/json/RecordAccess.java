@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.ports.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The components and the canonical constructor of a record class.

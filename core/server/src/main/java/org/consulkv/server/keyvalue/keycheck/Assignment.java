@@ -1,6 +1,6 @@
 package org.consulkv.server.keyvalue.keycheck;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 
 /// A key's own check, as the agent that runs it receives it.
 ///

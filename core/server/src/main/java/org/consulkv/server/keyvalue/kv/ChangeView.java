@@ -3,7 +3,7 @@ package org.consulkv.server.keyvalue.kv;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;

@@ -1,6 +1,6 @@
 package org.consulkv.server.keyvalue.kv;
 
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.kv.Key;

@@ -13,7 +13,7 @@ import static org.consulkv.server.format.json.JsonTypes.UNSIGNED;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.health.HealthReport;
 import org.consulkv.state.history.HistoryQueries.KeyVersion;

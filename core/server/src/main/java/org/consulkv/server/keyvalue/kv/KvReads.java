@@ -3,7 +3,7 @@ package org.consulkv.server.keyvalue.kv;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;

@@ -3,7 +3,7 @@ package org.consulkv.server.keyvalue.kv;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
 import org.consulkv.state.kv.Key;
 

@@ -8,7 +8,7 @@ import static org.consulkv.server.format.json.JsonTypes.UNSIGNED;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;

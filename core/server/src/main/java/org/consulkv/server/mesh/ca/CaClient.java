@@ -2,7 +2,7 @@ package org.consulkv.server.mesh.ca;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The calls to the certificate authority of a datacenter.

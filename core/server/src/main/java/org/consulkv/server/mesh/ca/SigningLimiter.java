@@ -1,6 +1,6 @@
 package org.consulkv.server.mesh.ca;
 
-import org.consulkv.ports.TokenBucket;
+import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;

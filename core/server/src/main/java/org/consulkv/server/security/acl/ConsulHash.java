@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Set;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.pki.Blake2b;
-import org.consulkv.ports.Bytes;
 import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AuthMethod;

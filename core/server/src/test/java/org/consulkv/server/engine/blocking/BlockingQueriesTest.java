@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.blocking.TestQueries.Get;
 import org.consulkv.server.engine.blocking.TestQueries.ListUnder;

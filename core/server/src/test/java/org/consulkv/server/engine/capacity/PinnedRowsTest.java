@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.ports.Bytes;
-import org.consulkv.ports.OutputBudget;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.store.CommandCodec;

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.security.acl.RuleParser;
 import org.consulkv.state.kv.KvEntry;

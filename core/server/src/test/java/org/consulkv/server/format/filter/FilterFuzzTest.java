@@ -3,7 +3,7 @@ package org.consulkv.server.format.filter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.limits.regex.Regex;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.catalog.CatalogQueries.Health;

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.consulkv.ports.regex.Regex;
+import org.consulkv.limits.regex.Regex;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Place;

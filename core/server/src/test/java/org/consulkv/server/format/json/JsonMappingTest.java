@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.filter.Selectors;
 import org.jspecify.annotations.Nullable;

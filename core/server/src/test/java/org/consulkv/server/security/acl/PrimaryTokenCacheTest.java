@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.consulkv.ports.Bytes;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.acl.Token;

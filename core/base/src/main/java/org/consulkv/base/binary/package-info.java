@@ -1,0 +1,5 @@
+/// Immutable bytes.
+@NullMarked
+package org.consulkv.base.binary;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,177 @@
+package org.consulkv.limits.memory;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory of messages that are being transferred: requests, frames and streams that have
+/// not been received completely, or responses that have not been sent completely. When they exceed
+/// the limit together, the slowest ones are closed until the rest fits.
+///
+/// Messages of at most [#SMALL_BYTES] are neither counted nor closed, so that small requests are
+/// always accepted; their memory is limited by the number of connections. If there is only one
+/// large message, it is not closed either; its protocol limits its size.
+///
+/// Threading: thread-safe. Messages are closed on the thread that exceeds the limit.
+public final class MemoryBudget {
+  public static final int SMALL_BYTES = RpcMethods.SHORT_REQUEST_BYTES;
+
+  /// Input of all agents in this process, which share one heap.
+  public static final MemoryBudget INPUT =
+      new MemoryBudget(HeapShare.INPUT.bytes(), new SystemClock());
+
+  /// Time after which a transferred byte counts half as progress.
+  private static final double HALF_LIFE_NANOS = 1e9;
+
+  private final long limitBytes;
+  private final Clock clock;
+  private final Set<Transfer> transfers = new HashSet<>();
+  private long heldBytes;
+
+  public MemoryBudget(long limitBytes, Clock clock) {
+    this.limitBytes = limitBytes;
+    this.clock = clock;
+  }
+
+  /// Registers a message without memory.
+  ///
+  /// @param close ends the transfer and frees its memory soon; called at most once, on any thread
+  public Transfer begin(Runnable close) {
+    return new Transfer(close);
+  }
+
+  /// Memory of all counted messages.
+  public synchronized long heldBytes() {
+    return heldBytes;
+  }
+
+  private List<Transfer> closeSlowest(long nowNanos) {
+    List<Transfer> closed = new ArrayList<>();
+    while (heldBytes > limitBytes && transfers.size() > 1) {
+      Transfer slowest = slowest(nowNanos);
+      if (slowest == null) {
+        break;
+      }
+      slowest.closed = true;
+      slowest.hold(0);
+      closed.add(slowest);
+    }
+    return closed;
+  }
+
+  private @Nullable Transfer slowest(long nowNanos) {
+    Transfer slowest = null;
+    for (Transfer transfer : transfers) {
+      if (!transfer.complete && (slowest == null || transfer.isSlowerThan(slowest, nowNanos))) {
+        slowest = transfer;
+      }
+    }
+    return slowest;
+  }
+
+  /// A message that is being transferred.
+  ///
+  /// Threading: used by one thread at a time, but the budget can close it; guarded by the budget.
+  public final class Transfer {
+    private final Runnable close;
+    private long bytes;
+    private double recentBytes;
+    private long sinceNanos;
+    private boolean complete;
+    private boolean closed;
+
+    private Transfer(Runnable close) {
+      this.close = close;
+    }
+
+    /// Reports progress.
+    ///
+    /// @param movedBytes bytes that were transferred since the last call
+    /// @param memoryBytes the message's current memory
+    /// @return false if the message was closed and must not use more memory
+    public boolean progress(long movedBytes, long memoryBytes) {
+      List<Transfer> slow;
+      boolean open;
+      synchronized (MemoryBudget.this) {
+        if (closed) {
+          return false;
+        }
+        long nowNanos = clock.nanos();
+        recentBytes = recentBytes(nowNanos) + movedBytes;
+        sinceNanos = nowNanos;
+        hold(memoryBytes <= SMALL_BYTES ? 0 : memoryBytes);
+        slow = closeSlowest(nowNanos);
+        open = !closed;
+      }
+      slow.forEach(transfer -> transfer.close.run());
+      return open;
+    }
+
+    /// Sets the memory of a message that was received completely, if that fits into the limit after
+    /// closing incomplete messages, or if it is the only large one.
+    ///
+    /// @return false if it does not fit; the message then keeps its previous memory
+    public boolean reserve(long memoryBytes) {
+      List<Transfer> slow;
+      synchronized (MemoryBudget.this) {
+        long others = 0;
+        if (heldBytes - bytes + memoryBytes > limitBytes) {
+          for (Transfer other : transfers) {
+            others += other.complete && other != this ? other.bytes : 0;
+          }
+        }
+        if (closed || (others > 0 && others + memoryBytes > limitBytes)) {
+          return false;
+        }
+        complete = true;
+        hold(memoryBytes);
+        slow = closeSlowest(clock.nanos());
+      }
+      slow.forEach(transfer -> transfer.close.run());
+      return true;
+    }
+
+    /// Marks the message as received completely. It still counts but is not closed any more.
+    public void complete() {
+      synchronized (MemoryBudget.this) {
+        complete = true;
+      }
+    }
+
+    /// Removes the message after its memory was freed.
+    public void end() {
+      synchronized (MemoryBudget.this) {
+        hold(0);
+        closed = true;
+      }
+    }
+
+    private void hold(long memoryBytes) {
+      heldBytes += memoryBytes - bytes;
+      bytes = memoryBytes;
+      if (memoryBytes == 0) {
+        transfers.remove(this);
+      } else {
+        transfers.add(this);
+      }
+    }
+
+    private double recentBytes(long nowNanos) {
+      return recentBytes * Math.pow(0.5, (nowNanos - sinceNanos) / HALF_LIFE_NANOS);
+    }
+
+    /// Compares the fraction of the memory that was transferred recently, so that a message that
+    /// has just started is not considered slow. Of two equally slow messages, the larger one is
+    /// slower.
+    private boolean isSlowerThan(Transfer other, long nowNanos) {
+      int order =
+          Double.compare(recentBytes(nowNanos) / bytes, other.recentBytes(nowNanos) / other.bytes);
+      return order < 0 || (order == 0 && bytes > other.bytes);
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package org.consulkv.limits.memory;
+
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.function.LongConsumer;
+import org.consulkv.base.time.Durations;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.SystemClock;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory of responses that have not been sent completely.
+///
+/// Above the limit, responses whose client has stalled are closed, and long queries wait. At twice
+/// the limit, further long responses are refused. Those that cannot be refused, because they were
+/// built already or report a write, displace the ones that have waited longest.
+///
+/// A streamed response also keeps rows in memory that are replaced while it is sent. When these
+/// exceed twice the limit, the oldest streams are closed.
+///
+/// Threading: thread-safe; guarded by its own monitor.
+public final class OutputBudget {
+  /// Output of all agents in this process, which share one heap.
+  public static final OutputBudget PROCESS =
+      new OutputBudget(HeapShare.OUTPUT.bytes(), new SystemClock());
+
+  /// A client that has read nothing for this long counts as stalled.
+  static final Duration STALLED = Duration.ofSeconds(1);
+
+  private static final long POLL_MILLIS = 100;
+  private static final Duration MAX_WAIT = Durations.multiply(STALLED, 2);
+
+  private final long limitBytes;
+  private final Clock clock;
+
+  /// The responses that wait for their client, the one that has waited longest first.
+  private final SequencedSet<Charge> waiting = new LinkedHashSet<>();
+
+  private final IdentityHashMap<Object, Integer> sharers = new IdentityHashMap<>();
+  private long heldBytes;
+  private long sharedBytes;
+
+  /// The streamed responses, the oldest first, each with the `replacedBytes` at its start.
+  private final SequencedMap<Charge, Long> streams = new LinkedHashMap<>();
+
+  private long replacedBytes;
+  private long startedStreams;
+  private volatile long newestStream;
+
+  public OutputBudget(long limitBytes, Clock clock) {
+    this.limitBytes = limitBytes;
+    this.clock = clock;
+  }
+
+  /// Memory that several responses may refer to. It counts once.
+  ///
+  /// @param owner compared by identity; always has the same `bytes`
+  public record Shared(Object owner, long bytes) {
+    public static final Shared NONE = new Shared(new Object(), 0);
+  }
+
+  public synchronized long heldBytes() {
+    return heldBytes;
+  }
+
+  /// Whether another long response may begin.
+  public synchronized boolean hasRoom() {
+    closeStalled();
+    return heldBytes < 2 * limitBytes;
+  }
+
+  /// Whether the limit is exceeded, so that responses should avoid copies.
+  public synchronized boolean isExceeded() {
+    return heldBytes > limitBytes;
+  }
+
+  /// Blocks while the results and bodies of responses alone exceed the limit, for at most two
+  /// seconds.
+  public synchronized void awaitRoom() {
+    closeStalled();
+    long deadlineNanos = clock.nanos() + MAX_WAIT.toNanos();
+    while (sharedBytes > limitBytes && clock.nanos() - deadlineNanos < 0) {
+      try {
+        wait(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+      closeStalled();
+    }
+  }
+
+  /// Counts a response until [Charge#end].
+  public synchronized Charge charge(long ownBytes, Shared shared) {
+    long added = sharers.merge(shared.owner(), 1, Integer::sum) == 1 ? shared.bytes() : 0;
+    sharedBytes += added;
+    heldBytes += ownBytes + added;
+    closeStalled();
+    return new Charge(ownBytes, shared);
+  }
+
+  /// Counts a response that is written from a snapshot of the state.
+  public synchronized Charge chargeStream(long ownBytes, Shared shared) {
+    Charge charge = charge(ownBytes, shared);
+    streams.put(charge, replacedBytes);
+    startedStreams++;
+    newestStream = startedStreams;
+    return charge;
+  }
+
+  /// A number that changes whenever a stream begins; 0 while there is none.
+  public long newestStream() {
+    return newestStream;
+  }
+
+  /// Counts a row that was replaced in the state, and that a stream may still refer to.
+  public synchronized void replaced(long bytes) {
+    replacedBytes += bytes;
+    while (!streams.isEmpty() && replacedBytes - streams.firstEntry().getValue() > 2 * limitBytes) {
+      streams.firstEntry().getKey().close();
+    }
+  }
+
+  /// Like [#replaced], for rows whose size is known only later. The returned consumer takes it, and
+  /// counts it for the streams that are open now.
+  public synchronized LongConsumer replacedNow() {
+    List<Charge> open = List.copyOf(streams.keySet());
+    return bytes -> {
+      synchronized (this) {
+        open.forEach(stream -> streams.computeIfPresent(stream, (_, start) -> start - bytes));
+        replaced(0);
+      }
+    };
+  }
+
+  private void closeStalled() {
+    while (heldBytes > limitBytes && !waiting.isEmpty()) {
+      Charge oldest = waiting.getFirst();
+      if (heldBytes <= 3 * limitBytes && clock.nanos() - oldest.sinceNanos < STALLED.toNanos()) {
+        return;
+      }
+      oldest.close();
+    }
+  }
+
+  /// The memory of one response.
+  ///
+  /// Threading: guarded by the budget.
+  public final class Charge {
+    private final long ownBytes;
+    private Shared shared;
+    private Runnable closer = () -> {};
+    private long sinceNanos;
+    private boolean ended;
+
+    private Charge(long ownBytes, Shared shared) {
+      this.ownBytes = ownBytes;
+      this.shared = shared;
+    }
+
+    /// Reports that the response waits for its client, so that it may be closed.
+    ///
+    /// @param action frees the memory soon. It runs on any thread while the budget is locked, and
+    ///   never after [#endWait].
+    /// @return false if the response was closed
+    public boolean beginWait(Runnable action) {
+      synchronized (OutputBudget.this) {
+        if (!ended && waiting.add(this)) {
+          closer = action;
+          sinceNanos = clock.nanos();
+        }
+        return !ended;
+      }
+    }
+
+    /// Returns false if the response was closed.
+    public boolean endWait() {
+      synchronized (OutputBudget.this) {
+        waiting.remove(this);
+        return !ended;
+      }
+    }
+
+    /// A response that is not waiting is closed at its next [#beginWait].
+    private void close() {
+      boolean waits = waiting.contains(this);
+      end();
+      if (waits) {
+        closer.run();
+      }
+    }
+
+    /// Removes the response from the budget. Further calls have no effect.
+    public void end() {
+      synchronized (OutputBudget.this) {
+        if (!ended) {
+          ended = true;
+          waiting.remove(this);
+          if (streams.remove(this) != null && streams.isEmpty()) {
+            newestStream = 0;
+          }
+          boolean last = sharers.compute(shared.owner(), (_, count) -> oneLess(count)) == null;
+          long freed = last ? shared.bytes() : 0;
+          sharedBytes -= freed;
+          heldBytes -= ownBytes + freed;
+          shared = Shared.NONE;
+          if (freed > 0) {
+            OutputBudget.this.notifyAll();
+          }
+        }
+      }
+    }
+
+    private static @Nullable Integer oneLess(@Nullable Integer count) {
+      return count == null || count == 1 ? null : count - 1;
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/// Regular expressions from outside the process, with bounds on their memory and time (ADR 0193).
+@NullMarked
+package org.consulkv.limits.regex;
+
+import org.jspecify.annotations.NullMarked;

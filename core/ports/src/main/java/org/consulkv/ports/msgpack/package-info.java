@@ -1,5 +1,0 @@
-/// The subset of MessagePack that the gossip protocol and Consul's snapshots use.
-@NullMarked
-package org.consulkv.ports.msgpack;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Regular expressions from outside the process, with bounds on their memory and time (ADR 0193).
-@NullMarked
-package org.consulkv.ports.regex;
-
-import org.jspecify.annotations.NullMarked;
