@@ -17,8 +17,8 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.route.Api;
-import org.consulkv.http.route.ApiCall;
 import org.consulkv.http.route.ApiConfig;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
@@ -108,8 +108,9 @@ public final class ApiDispatcher implements RequestHandlers {
           ? redirect(method, new RequestPath(path.text() + "/"), target)
           : outside(method, path.text(), head.headers());
     }
-    var call = new ApiCall(api, route, method, path, target, head.headers(), null);
-    return new RequestPipeline(call, !call.isWrite() || writers.contains(client), audit, limiter);
+    var request = new ApiRequest(api, route, method, path, target, head.headers(), null);
+    return new RequestPipeline(
+        request, !request.isWrite() || writers.contains(client), audit, limiter);
   }
 
   /// Opens a request that another agent forwarded.
@@ -123,8 +124,8 @@ public final class ApiDispatcher implements RequestHandlers {
           .or(() ->
               Optional.ofNullable(forAgents.find(path.text())).filter(_ -> hasKnownAddress(origin)))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
-          .map(route -> new ApiCall(api, route, method, path, target, headers, origin))
-          .map(call -> new RequestPipeline(call, true, audit, limiter));
+          .map(route -> new ApiRequest(api, route, method, path, target, headers, origin))
+          .map(request -> new RequestPipeline(request, true, audit, limiter));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -65,11 +65,12 @@ final class ExcludedEndpoints {
         .with(Route.Trait.ERRORS_CARRY_META);
   }
 
-  private static void answer(ApiCall call) {
-    call.send(
-        call.reply(STATUS)
+  private static void answer(ApiRequest request) {
+    request.send(
+        request
+            .reply(STATUS)
             .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body(message(call.route().path()).getBytes(UTF_8)));
+            .body(message(request.route().path()).getBytes(UTF_8)));
   }
 
   private static String message(String path) {

@@ -6,7 +6,7 @@ import io.netty.util.AsciiString;
 import java.util.regex.Pattern;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.openapi.QueryParameters;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.node.limit.RequestLimiter;
@@ -34,14 +34,14 @@ final class RequestAdmission {
     static final QueryParameters RULE = new QueryParameters();
   }
 
-  private final ApiCall call;
+  private final ApiRequest request;
   private final String path;
   private final RequestLimiter limiter;
 
-  RequestAdmission(ApiCall call, RequestLimiter limiter) {
+  RequestAdmission(ApiRequest request, RequestLimiter limiter) {
     this.limiter = limiter;
-    this.call = call;
-    path = call.path();
+    this.request = request;
+    path = request.path();
   }
 
   /// Returns whether the request may proceed. If not, a response was sent.
@@ -49,36 +49,36 @@ final class RequestAdmission {
   /// @param mayWrite whether the client's address is in `allow_write_http_from`
   /// @throws ApiException if the request is refused
   boolean isGranted(boolean mayWrite) {
-    if (call.origin().isEmpty() && isBlocked()) {
-      refuse(call.reply(403), "Endpoint is blocked by agent configuration");
+    if (request.origin().isEmpty() && isBlocked()) {
+      refuse(request.reply(403), "Endpoint is blocked by agent configuration");
       return false;
     }
-    if (call.methodName().equals("OPTIONS")) {
+    if (request.methodName().equals("OPTIONS")) {
       sendAllowedMethods();
       return false;
     }
-    if (!call.hasMethod()) {
+    if (!request.hasMethod()) {
       refuse(
-          call.reply(405).header(Headers.ALLOW, call.route().allowWhenRefused()),
-          "method " + call.methodName() + " not allowed");
+          request.reply(405).header(Headers.ALLOW, request.route().allowWhenRefused()),
+          "method " + request.methodName() + " not allowed");
       return false;
     }
     if (!mayWrite) {
       throw new ApiException(ErrorKind.FORBIDDEN, "Access is restricted");
     }
     refuseNamespaces();
-    if (!call.query().isEmpty()) {
-      Parameters.RULE.check(call);
+    if (!request.query().isEmpty()) {
+      Parameters.RULE.check(request);
     }
-    if (call.exchange().bodyLength() > 0 && call.methodName().equals("GET")) {
-      Parameters.RULE.reportBody(call);
+    if (request.exchange().bodyLength() > 0 && request.methodName().equals("GET")) {
+      Parameters.RULE.reportBody(request);
     }
     limitRate();
     return true;
   }
 
   private boolean isBlocked() {
-    for (String prefix : call.api().config().http().blockEndpoints()) {
+    for (String prefix : request.api().config().http().blockEndpoints()) {
       if (path.startsWith(prefix)) {
         return true;
       }
@@ -90,33 +90,33 @@ final class RequestAdmission {
   private void limitRate() {
 
     if (!limiter.isEnabled()
-        || call.scope() == Route.Scope.AGENT
+        || request.scope() == Route.Scope.AGENT
         || path.startsWith("/v1/status/")
         || path.startsWith("/v1/operator/")) {
       return;
     }
     RequestLimiter.Kind kind = RequestLimiter.Kind.READ;
-    if (call.isWrite() && call.scope() != Route.Scope.SERVER) {
+    if (request.isWrite() && request.scope() != Route.Scope.SERVER) {
       kind =
-          call.api().routing().leads()
+          request.api().routing().leads()
               ? RequestLimiter.Kind.LEADER_WRITE
               : RequestLimiter.Kind.WRITE;
     }
-    limiter.admit(kind, call.route().path(), call::clientIp);
+    limiter.admit(kind, request.route().path(), request::clientIp);
   }
 
   private void refuse(Response reply, String message) {
-    call.send(
+    request.send(
         reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8)));
   }
 
   private void sendAllowedMethods() {
-    Response reply = call.reply(200).header(Headers.ALLOW, call.route().allow());
-    if (!call.route().has(Route.Trait.OPTIONS_RETURNS_JSON)) {
-      call.send(reply);
+    Response reply = request.reply(200).header(Headers.ALLOW, request.route().allow());
+    if (!request.route().has(Route.Trait.OPTIONS_RETURNS_JSON)) {
+      request.send(reply);
       return;
     }
-    call.json(
+    request.json(
         reply,
         json -> {
           json.writeStartObject();
@@ -126,9 +126,9 @@ final class RequestAdmission {
 
   /// Other routes than those with the trait accept the names that include the default one.
   private void refuseNamespaces() {
-    boolean strict = call.route().has(Route.Trait.REFUSES_NAMESPACES);
+    boolean strict = request.route().has(Route.Trait.REFUSES_NAMESPACES);
     if (strict
-        || (namesOther("ns", NAMESPACE) && NAMESPACED.matcher(call.route().path()).matches())) {
+        || (namesOther("ns", NAMESPACE) && NAMESPACED.matcher(request.route().path()).matches())) {
       refuseEnterprise("ns", NAMESPACE, "Namespaces");
     }
     if (strict || namesOther("partition", PARTITION)) {
@@ -137,8 +137,8 @@ final class RequestAdmission {
   }
 
   private boolean namesOther(String parameter, AsciiString header) {
-    String name = call.query().first(parameter);
-    return switch (name.isEmpty() ? call.header(header) : name) {
+    String name = request.query().first(parameter);
+    return switch (name.isEmpty() ? request.header(header) : name) {
       case "", "default", "*" -> false;
       default -> true;
     };
@@ -146,11 +146,11 @@ final class RequestAdmission {
 
   private void refuseEnterprise(String parameter, AsciiString header, String what) {
     String found =
-        !call.query().isEmpty() && !call.query().first(parameter).isEmpty()
+        !request.query().isEmpty() && !request.query().first(parameter).isEmpty()
             ? "query parameter: \"" + parameter + "\""
-            : !call.header(header).isEmpty() ? "header: \"" + header + "\"" : "";
+            : !request.header(header).isEmpty() ? "header: \"" + header + "\"" : "";
     if (!found.isEmpty()) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Bad request: Invalid " + found + " - " + what + " are a Consul Enterprise feature");
     }
   }

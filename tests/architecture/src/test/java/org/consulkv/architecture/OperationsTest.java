@@ -70,7 +70,7 @@ class OperationsTest {
           "waits for its own registration",
           "embedded.EmbeddedCluster",
           "controls its servers for the program that embeds them",
-          "http.route.ApiCall",
+          "http.route.ApiRequest",
           "authenticates requests while access control is disabled",
           "node.ServerNode",
           "creates the configuration entries of its own configuration",

@@ -48,7 +48,8 @@ public final class ApiClient {
   ///
   /// @param peer the agent, for the audit log
   /// @param call begins to wait when the request does, and cancels it
-  public CompletableFuture<ApiResponse> send(ApiRequest request, RpcPeer peer, RunningCall call) {
+  public CompletableFuture<ApiResponse> send(
+      HttpEquivalent request, RpcPeer peer, RunningCall call) {
     Bytes forwarded = ApiCalls.API.encodeRequest(forwarded(request, peer));
     CompletableFuture<Bytes> answer;
     try {
@@ -69,7 +70,7 @@ public final class ApiClient {
   }
 
   /// See [ApiStreams#exchange].
-  public void stream(ApiRequest request, InputStream body, ApiStreams.Receiver receiver)
+  public void stream(HttpEquivalent request, InputStream body, ApiStreams.Receiver receiver)
       throws IOException {
     Bytes head = ApiCalls.API_STREAM.encodeRequest(forwarded(request, RpcPeer.current()));
     var whole =
@@ -78,7 +79,7 @@ public final class ApiClient {
     streams.answer(whole, response);
   }
 
-  private ForwardedRequest forwarded(ApiRequest request, RpcPeer peer) {
+  private ForwardedRequest forwarded(HttpEquivalent request, RpcPeer peer) {
     return new ForwardedRequest(
         request.method(),
         request.target(),

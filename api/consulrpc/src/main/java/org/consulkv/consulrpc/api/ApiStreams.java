@@ -19,5 +19,5 @@ public interface ApiStreams {
   /// Sends a request for [RpcPeer#current], and blocks until the response was written.
   ///
   /// @throws RpcException if the request is refused without a response
-  void exchange(ApiRequest request, InputStream body, Receiver receiver) throws IOException;
+  void exchange(HttpEquivalent request, InputStream body, Receiver receiver) throws IOException;
 }

@@ -1,15 +1,15 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.ApiRequest.delete;
-import static org.consulkv.consulrpc.api.ApiRequest.get;
-import static org.consulkv.consulrpc.api.ApiRequest.post;
-import static org.consulkv.consulrpc.api.ApiRequest.put;
+import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
+import static org.consulkv.consulrpc.api.HttpEquivalent.get;
+import static org.consulkv.consulrpc.api.HttpEquivalent.post;
+import static org.consulkv.consulrpc.api.HttpEquivalent.put;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.server.security.acl.AclResolver;
 
@@ -55,7 +55,7 @@ final class AclMethods {
 
   private static CompletableFuture<ObjectNode> resolve(
       Call call, String path, String ids, String field) {
-    ApiRequest request = get(path);
+    HttpEquivalent request = get(path);
     call.field(ids).forEach(id -> request.always("id", id.asText()));
     return call.send(request).thenApply(answer -> answer.as(field));
   }
@@ -190,7 +190,7 @@ final class AclMethods {
                 .thenApply(answer -> ((ObjectNode) answer.tree()).put("Type", "management")));
   }
 
-  private static ApiRequest byIdOrName(Call call, String path, String kind) {
+  private static HttpEquivalent byIdOrName(Call call, String path, String kind) {
     String id = call.text(kind + "ID");
     return id.isEmpty() ? get(path + "name/").named(call.text(kind + "Name")) : get(path).named(id);
   }

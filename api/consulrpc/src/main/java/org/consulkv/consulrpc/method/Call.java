@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.api.ApiResponse;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -98,21 +98,21 @@ final class Call {
   }
 
   /// Sends a read with the options of the request. Status 404 with an index is no failure.
-  CompletableFuture<Answer> read(ApiRequest read) {
+  CompletableFuture<Answer> read(HttpEquivalent read) {
     return read(read, text("Filter"));
   }
 
   /// Sends a read with another filter than that of the request.
-  CompletableFuture<Answer> read(ApiRequest read, String filter) {
+  CompletableFuture<Answer> read(HttpEquivalent read, String filter) {
     return send(withOptions(read, filter), head -> head.status() == 404 && head.index() != 0);
   }
 
   /// Adds the options of a read: consistency, blocking and the filter.
-  ApiRequest withOptions(ApiRequest read) {
+  HttpEquivalent withOptions(HttpEquivalent read) {
     return withOptions(read, text("Filter"));
   }
 
-  private ApiRequest withOptions(ApiRequest read, String filter) {
+  private HttpEquivalent withOptions(HttpEquivalent read, String filter) {
     return read.with("index", text("MinQueryIndex"))
         .with("wait", field("MaxQueryTime").isMissingNode() ? "" : text("MaxQueryTime") + "ns")
         .with("stale", flag("AllowStale") && !flag("RequireConsistent"))
@@ -120,21 +120,22 @@ final class Call {
         .with("filter", filter);
   }
 
-  CompletableFuture<Answer> send(ApiRequest sent, JsonNode body) {
+  CompletableFuture<Answer> send(HttpEquivalent sent, JsonNode body) {
     return send(sent.body(JsonBody.print(body)));
   }
 
   /// Sends a request with the token of the call, to its datacenter. Fails unless the status is 200.
-  CompletableFuture<Answer> send(ApiRequest sent) {
+  CompletableFuture<Answer> send(HttpEquivalent sent) {
     return send(sent, _ -> false);
   }
 
   /// @param expected selects other responses that are no failure
-  CompletableFuture<Answer> send(ApiRequest sent, Predicate<ApiResponse> expected) {
+  CompletableFuture<Answer> send(HttpEquivalent sent, Predicate<ApiResponse> expected) {
     return sendAs(text("Token"), sent, expected);
   }
 
-  CompletableFuture<Answer> sendAs(String token, ApiRequest sent, Predicate<ApiResponse> expected) {
+  CompletableFuture<Answer> sendAs(
+      String token, HttpEquivalent sent, Predicate<ApiResponse> expected) {
     sent.token(token).with("dc", isRemote() ? datacenter() : "");
     return methods
         .api()

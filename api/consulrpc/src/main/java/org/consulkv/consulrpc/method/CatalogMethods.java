@@ -1,14 +1,14 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.ApiRequest.delete;
-import static org.consulkv.consulrpc.api.ApiRequest.get;
-import static org.consulkv.consulrpc.api.ApiRequest.post;
-import static org.consulkv.consulrpc.api.ApiRequest.put;
+import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
+import static org.consulkv.consulrpc.api.HttpEquivalent.get;
+import static org.consulkv.consulrpc.api.HttpEquivalent.post;
+import static org.consulkv.consulrpc.api.HttpEquivalent.put;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.route.RegisteredProxies;
 import org.consulkv.consulrpc.wire.JsonBody;
@@ -143,7 +143,7 @@ final class CatalogMethods {
   private static CompletableFuture<Answer> health(Call call) {
     String target =
         call.flag("Connect") ? "connect/" : call.flag("Ingress") ? "ingress/" : "service/";
-    ApiRequest request = instances(call, "/v1/health/" + target);
+    HttpEquivalent request = instances(call, "/v1/health/" + target);
     String filter = call.text("Filter");
     return switch (call.text("HealthFilterType")) {
       case "" -> call.read(request);
@@ -185,7 +185,7 @@ final class CatalogMethods {
                 .thenApply(Answer::inline));
   }
 
-  private static ApiRequest query(Call call, String action) {
+  private static HttpEquivalent query(Call call, String action) {
     if (call.text("QueryIDOrName").isEmpty()) {
       throw Call.refused("Query not found");
     }
@@ -203,12 +203,12 @@ final class CatalogMethods {
     };
   }
 
-  private static ApiRequest ofNode(Call call, String path) {
+  private static HttpEquivalent ofNode(Call call, String path) {
     return get(path).named(call.text("Node"));
   }
 
-  private static ApiRequest instances(Call call, String path) {
-    ApiRequest request = list(call, get(path).named(call.text("ServiceName")));
+  private static HttpEquivalent instances(Call call, String path) {
+    HttpEquivalent request = list(call, get(path).named(call.text("ServiceName")));
     if (call.flag("TagFilter")) {
       call.field("ServiceTags").forEach(tag -> request.always("tag", tag.asText()));
       request.with("tag", call.text("ServiceTag"));
@@ -216,11 +216,11 @@ final class CatalogMethods {
     return request;
   }
 
-  private static ApiRequest list(Call call, ApiRequest request) {
+  private static HttpEquivalent list(Call call, HttpEquivalent request) {
     return withNodeMeta(call, request).with("near", call.field("Source").path("Node").asText());
   }
 
-  private static ApiRequest withNodeMeta(Call call, ApiRequest request) {
+  private static HttpEquivalent withNodeMeta(Call call, HttpEquivalent request) {
     call.field("NodeMetaFilters")
         .properties()
         .forEach(

@@ -1,8 +1,8 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.ApiRequest.delete;
-import static org.consulkv.consulrpc.api.ApiRequest.get;
-import static org.consulkv.consulrpc.api.ApiRequest.put;
+import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
+import static org.consulkv.consulrpc.api.HttpEquivalent.get;
+import static org.consulkv.consulrpc.api.HttpEquivalent.put;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -16,7 +16,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.text.Excerpts;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
@@ -123,7 +123,7 @@ final class ConfigMethods {
   }
 
   private static CompletableFuture<Answer> apply(Call call) {
-    ApiRequest request =
+    HttpEquivalent request =
         switch (call.text("Op")) {
           case "", "upsert" -> put("/v1/config");
           case "upsert-cas" -> put("/v1/config").always("cas", index(call));
@@ -182,7 +182,7 @@ final class ConfigMethods {
   /// Agents of different releases name the upstreams in different fields, and expect them back in
   /// the corresponding one.
   private static CompletableFuture<JsonNode> resolve(Call call) {
-    ApiRequest request =
+    HttpEquivalent request =
         get(InternalRoutes.SERVICE_CONFIG)
             .named(call.text("Name"))
             .with("mode", call.text("Mode"))

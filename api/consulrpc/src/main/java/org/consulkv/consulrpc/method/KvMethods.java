@@ -1,8 +1,8 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.ApiRequest.delete;
-import static org.consulkv.consulrpc.api.ApiRequest.get;
-import static org.consulkv.consulrpc.api.ApiRequest.put;
+import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
+import static org.consulkv.consulrpc.api.HttpEquivalent.get;
+import static org.consulkv.consulrpc.api.HttpEquivalent.put;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.http.route.ApiConfig;
 
@@ -49,16 +49,16 @@ final class KvMethods {
                 .thenApply(answer -> answer.as("Sessions")));
   }
 
-  private static ApiRequest entries(Call call, String field) {
+  private static HttpEquivalent entries(Call call, String field) {
     return get(KV).named(Call.bytes(call.field(field)));
   }
 
-  private static ApiRequest write(Call call) {
+  private static HttpEquivalent write(Call call) {
     JsonNode entry = call.field("DirEnt");
     Bytes key = Call.bytes(entry.path("Key"));
     String index = Call.number(entry.path("ModifyIndex"));
     String session = entry.path("Session").asText();
-    ApiRequest put =
+    HttpEquivalent put =
         put(KV)
             .named(key)
             .with("flags", entry.path("Flags").asText())
@@ -76,7 +76,7 @@ final class KvMethods {
   }
 
   /// A transaction that was rolled back has `Errors`, and is no failure.
-  private static CompletableFuture<ObjectNode> transaction(Call call, ApiRequest request) {
+  private static CompletableFuture<ObjectNode> transaction(Call call, HttpEquivalent request) {
     ArrayNode operations = JsonNodeFactory.instance.arrayNode();
     for (JsonNode step : call.field("Ops")) {
       if (step.has("Session") || step.has("Intention")) {

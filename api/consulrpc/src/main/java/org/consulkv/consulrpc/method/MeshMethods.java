@@ -1,9 +1,9 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.ApiRequest.delete;
-import static org.consulkv.consulrpc.api.ApiRequest.get;
-import static org.consulkv.consulrpc.api.ApiRequest.post;
-import static org.consulkv.consulrpc.api.ApiRequest.put;
+import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
+import static org.consulkv.consulrpc.api.HttpEquivalent.get;
+import static org.consulkv.consulrpc.api.HttpEquivalent.post;
+import static org.consulkv.consulrpc.api.HttpEquivalent.put;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
@@ -85,7 +85,7 @@ final class MeshMethods {
     };
   }
 
-  private static ApiRequest between(ApiRequest request, JsonNode ends) {
+  private static HttpEquivalent between(HttpEquivalent request, JsonNode ends) {
     return request
         .always("source", qualified(ends.path("SourceNS"), ends.path("SourceName")))
         .always("destination", qualified(ends.path("DestinationNS"), ends.path("DestinationName")));
@@ -98,7 +98,7 @@ final class MeshMethods {
 
   /// The API answers with a map by name, and the agent expects a list in the order of its request.
   private static CompletableFuture<ObjectNode> match(Call call) {
-    ApiRequest request =
+    HttpEquivalent request =
         get(INTENTIONS + "/match").with("by", call.field("Match").path("Type").asText());
     List<String> names = new ArrayList<>();
     for (JsonNode entry : call.field("Match").path("Entries")) {
@@ -117,7 +117,7 @@ final class MeshMethods {
         });
   }
 
-  private static ApiRequest chain(Call call) {
+  private static HttpEquivalent chain(Call call) {
     return post("/v1/discovery-chain/")
         .named(call.text("Name"))
         .with("compile-dc", call.text("EvaluateInDatacenter"))
@@ -207,11 +207,11 @@ final class MeshMethods {
         .set("MeshGateways", gateways.tree().path("Nodes"));
   }
 
-  private static ApiRequest ofKind(String kind) {
+  private static HttpEquivalent ofKind(String kind) {
     return get(InternalRoutes.SERVICE_DUMP).always("kind", kind);
   }
 
-  private static ApiRequest ofService(Call call, String path) {
+  private static HttpEquivalent ofService(Call call, String path) {
     return get(path).named(call.text("ServiceName"));
   }
 

@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.api.ApiClient;
-import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.api.ApiResponse;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
@@ -98,7 +98,7 @@ final class Methods {
   }
 
   /// Adds a read whose reply has the body of the answer in one field.
-  void read(String name, String field, Function<Call, ApiRequest> request) {
+  void read(String name, String field, Function<Call, HttpEquivalent> request) {
     on(name, call -> call.read(request.apply(call)).thenApply(answer -> answer.as(field)));
   }
 

@@ -1,15 +1,15 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.ApiRequest.delete;
-import static org.consulkv.consulrpc.api.ApiRequest.get;
-import static org.consulkv.consulrpc.api.ApiRequest.post;
-import static org.consulkv.consulrpc.api.ApiRequest.put;
+import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
+import static org.consulkv.consulrpc.api.HttpEquivalent.get;
+import static org.consulkv.consulrpc.api.HttpEquivalent.post;
+import static org.consulkv.consulrpc.api.HttpEquivalent.put;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
@@ -68,7 +68,7 @@ final class OperatorMethods {
   /// The agent has given the event its id, and has returned it to its client. Only the name of the
   /// call counts, which is the one that is authorized. The event has a new id in another
   /// datacenter.
-  private static ApiRequest event(Call call, UnknownFields unknown) {
+  private static HttpEquivalent event(Call call, UnknownFields unknown) {
     JsonNode event =
         unknown.check(WireDecoder.decode(Shapes.of("Event"), Call.bytes(call.field("Payload"))));
     return (call.isRemote() ? put("/v1/event/fire/") : put(InternalRoutes.EVENT))
@@ -81,7 +81,7 @@ final class OperatorMethods {
   }
 
   private static CompletableFuture<ObjectNode> keyring(Call call) {
-    ApiRequest request =
+    HttpEquivalent request =
         switch (call.text("Operation")) {
           case "list" -> get(KEYRING);
           case "install" -> post(KEYRING);

@@ -17,7 +17,7 @@ import org.consulkv.http.connect.AuthorizeRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -153,13 +153,13 @@ public final class InternalRoutes {
     return routes;
   }
 
-  private void sign(ApiCall call) {
+  private void sign(ApiRequest call) {
     if (!agent.config().connect().enabled()) {
       throw new ApiException(ErrorKind.REFUSED, ServiceIdentities.DISABLED);
     }
     LeafRequest request = LeafRequest.parse(new String(call.rawBody(), UTF_8));
     if (call.query().has("agent") && !request.forAgent()) {
-      throw ApiCall.badRequest("auto_encrypt certifies only agents");
+      throw ApiRequest.badRequest("auto_encrypt certifies only agents");
     }
     String domain = ServerNames.of(agent.config().node()).domain();
     call.follow(
@@ -169,7 +169,7 @@ public final class InternalRoutes {
         _ -> call.respond(new CaOperations.SignRequest(request, domain), IssuedLeaf.JSON));
   }
 
-  private CompletableFuture<Void> requireCertifiable(ApiCall call, String node) {
+  private CompletableFuture<Void> requireCertifiable(ApiRequest call, String node) {
     boolean local = call.agentDatacenter().equals(agent.config().node().datacenter());
     boolean renewal = FoldedName.same(call.nodeName(), node);
     String ip = call.clientIp();
@@ -181,7 +181,7 @@ public final class InternalRoutes {
   }
 
   private <T> void read(
-      Route route, Guard guard, Function<ApiCall, Read<T>> read, ResponseFormat<T> format) {
+      Route route, Guard guard, Function<ApiRequest, Read<T>> read, ResponseFormat<T> format) {
     route.onBlockingGet(guard, call -> reading.answer(call, read.apply(call), format));
   }
 
@@ -337,13 +337,13 @@ public final class InternalRoutes {
     return call -> call.api().routing().inPrimary(endpoint).answer(call);
   }
 
-  private void fire(ApiCall call) {
+  private void fire(ApiRequest call) {
     QueryString query = call.query();
     UUID id;
     try {
       id = UUID.fromString(query.first("id"));
     } catch (IllegalArgumentException _) {
-      throw ApiCall.badRequest("the ID of the event is not a UUID");
+      throw ApiRequest.badRequest("the ID of the event is not a UUID");
     }
     var event =
         new UserEvent(
@@ -357,11 +357,11 @@ public final class InternalRoutes {
     call.follow(agent.events().fire(event), _ -> call.ok());
   }
 
-  private static String service(ApiCall call) {
+  private static String service(ApiRequest call) {
     return required(call, "service name");
   }
 
-  private static <T> Filter<T> filter(ApiCall call, Selectors<T> selectors) {
+  private static <T> Filter<T> filter(ApiRequest call, Selectors<T> selectors) {
     return Filter.parse(call.query().first("filter"), selectors);
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.consulkv.consulrpc.api.ApiClient;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
@@ -159,7 +159,7 @@ final class Feeds {
 
     /// The answer is compared with known ones at once, so that its copies do not wait in a queue.
     private CompletableFuture<Result> send(RunningCall call) {
-      ApiRequest request = query.read();
+      HttpEquivalent request = query.read();
       if (blocks && latest != null) {
         request.with("index", Long.toString(latest.view.index())).with("wait", WAIT);
       }

@@ -1,7 +1,7 @@
 package org.consulkv.consulrpc.subscribe;
 
 import java.io.IOException;
-import org.consulkv.consulrpc.api.ApiRequest;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.state.codec.MessageReader;
 
 /// The only message that a subscriber sends.
@@ -33,8 +33,8 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
   /// @param connect whether it is about the instances through which the mesh reaches the service
   record Query(String service, boolean connect, String datacenter, String token) {
     /// A read that any server may answer.
-    ApiRequest read() {
-      return ApiRequest.get(connect ? "/v1/health/connect/" : "/v1/health/service/")
+    HttpEquivalent read() {
+      return HttpEquivalent.get(connect ? "/v1/health/connect/" : "/v1/health/service/")
           .named(service)
           .with("stale", true)
           .with("dc", datacenter)

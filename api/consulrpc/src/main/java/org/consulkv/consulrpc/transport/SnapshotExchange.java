@@ -17,10 +17,10 @@ import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.msgpack.MsgScanner;
 import org.consulkv.base.msgpack.MsgWriter;
-import org.consulkv.consulrpc.api.ApiRequest;
 import org.consulkv.consulrpc.api.ApiResponse;
 import org.consulkv.consulrpc.api.ApiStreams;
 import org.consulkv.consulrpc.api.ErrorTexts;
+import org.consulkv.consulrpc.api.HttpEquivalent;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -100,17 +100,17 @@ final class SnapshotExchange extends PrefaceDecoder {
     }
   }
 
-  private static ApiRequest translate(Request request) {
+  private static HttpEquivalent translate(Request request) {
     if (!request.unknown().isEmpty()) {
       throw new RpcException(Reason.REFUSED, "unknown field " + request.unknown().getFirst());
     }
     if (request.operation() != SAVE && request.operation() != RESTORE) {
       throw new RpcException(Reason.REFUSED, "unknown snapshot operation " + request.operation());
     }
-    ApiRequest translated =
+    HttpEquivalent translated =
         request.operation() == SAVE
-            ? ApiRequest.get("/v1/snapshot").with("stale", request.stale())
-            : ApiRequest.put("/v1/snapshot");
+            ? HttpEquivalent.get("/v1/snapshot").with("stale", request.stale())
+            : HttpEquivalent.put("/v1/snapshot");
     return translated.with("dc", request.datacenter()).token(request.token());
   }
 

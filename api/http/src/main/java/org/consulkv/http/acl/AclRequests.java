@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.server.engine.error.ApiException;
@@ -69,12 +69,12 @@ final class AclRequests {
   }
 
   /// @param failure the beginning of the error about a malformed body
-  static <T> T body(ApiCall call, JsonMapping<T> mapping, String failure) {
-    return call.decode("Bad request: " + failure + ": ", mapping::read);
+  static <T> T body(ApiRequest request, JsonMapping<T> mapping, String failure) {
+    return request.decode("Bad request: " + failure + ": ", mapping::read);
   }
 
   static ApiException badRequest(String message) {
-    return ApiCall.badRequest("Bad request: " + message);
+    return ApiRequest.badRequest("Bad request: " + message);
   }
 
   /// @param failure the beginning of the error about a malformed id
@@ -86,20 +86,20 @@ final class AclRequests {
   /// The id at the end of the path.
   ///
   /// @param kind such as `policy`
-  static AclId pathId(ApiCall call, String kind) {
-    return id(required(call, kind + " ID"), "failed acl " + kind + " lookup");
+  static AclId pathId(ApiRequest request, String kind) {
+    return id(required(request, kind + " ID"), "failed acl " + kind + " lookup");
   }
 
   /// The id in a parameter that selects from a list of this kind.
-  static Optional<AclId> parameterId(ApiCall call, String kind, String parameter) {
-    return Optional.of(call.query().first(parameter))
+  static Optional<AclId> parameterId(ApiRequest request, String kind, String parameter) {
+    return Optional.of(request.query().first(parameter))
         .filter(given -> !given.isEmpty())
         .map(given -> id(given, "failed acl " + kind + " lookup by " + parameter));
   }
 
   /// The rest of the path, which must not be empty.
-  static String required(ApiCall call, String what) {
-    String rest = call.restText();
+  static String required(ApiRequest request, String what) {
+    String rest = request.restText();
     if (rest.isEmpty()) {
       throw badRequest("Missing " + what);
     }
@@ -107,17 +107,18 @@ final class AclRequests {
   }
 
   /// A write to a path without an id creates an entry.
-  static boolean creates(ApiCall call) {
-    return call.restText().isEmpty();
+  static boolean creates(ApiRequest request) {
+    return request.restText().isEmpty();
   }
 
-  static void delete(ApiCall call, Action<Void> delete) {
-    call.run(delete, _ -> call.json(json -> json.writeBoolean(true)));
+  static void delete(ApiRequest request, Action<Void> delete) {
+    request.run(delete, _ -> request.json(json -> json.writeBoolean(true)));
   }
 
-  static void text(ApiCall call, int status, String text) {
-    call.send(
-        call.reply(status)
+  static void text(ApiRequest request, int status, String text) {
+    request.send(
+        request
+            .reply(status)
             .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
             .body(text.getBytes(UTF_8)));
   }

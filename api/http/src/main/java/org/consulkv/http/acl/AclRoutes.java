@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
@@ -62,7 +62,7 @@ public record AclRoutes(
         .on(
             "GET",
             Guard.NONE,
-            call -> call.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
+            request -> request.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
         .answeredBy(Route.Scope.LEADER);
     routes
         .at("/v1/internal/acl/authorize")
@@ -80,33 +80,33 @@ public record AclRoutes(
           removed[0] + " was removed in Consul 1.11: use /v1/acl/token and /v1/acl/policy";
       routes
           .at(removed[0])
-          .on(removed[1], Guard.NONE, call -> text(call, 410, message))
+          .on(removed[1], Guard.NONE, request -> text(request, 410, message))
           .answeredBy(Route.Scope.AGENT);
     }
   }
 
-  private void bootstrap(ApiCall call) {
+  private void bootstrap(ApiRequest request) {
     String secret =
-        call.rawBody().length == 0
+        request.rawBody().length == 0
             ? ""
-            : AclRequests.body(call, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
+            : AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
     var reset = new BootstrapReset(dataDir);
-    routing.require(call);
-    call.follow(
+    routing.require(request);
+    request.follow(
         CompletableFuture.supplyAsync(reset::index, mayBlock),
         index ->
-            call.run(
+            request.run(
                 new TokenWrites.Bootstrap(index, secret),
                 token ->
-                    call.follow(
+                    request.follow(
                         CompletableFuture.runAsync(reset::clear, mayBlock),
-                        _ -> call.json(json -> AclJson.BOOTSTRAP_TOKEN.write(json, token)))));
+                        _ -> request.json(json -> AclJson.BOOTSTRAP_TOKEN.write(json, token)))));
   }
 
-  private static void authorize(ApiCall call) {
+  private static void authorize(ApiRequest request) {
     List<PermissionCheck> checks = new ArrayList<>();
     try {
-      JsonNode list = JsonReader.read(call.body());
+      JsonNode list = JsonReader.read(request.body());
       if (!list.isArray() && !list.isNull()) {
         throw JsonObject.mismatch(list, "a list of objects");
       }
@@ -116,18 +116,18 @@ public record AclRoutes(
     } catch (JsonDecodeException e) {
       throw AclRequests.badRequest(MALFORMED_BODY + ": " + e.getMessage());
     }
-    List<PermissionCheck> answers = PermissionCheck.answer(call.caller(), checks);
-    call.json(json -> AclJson.PERMISSION_CHECK.list().write(json, answers));
+    List<PermissionCheck> answers = PermissionCheck.answer(request.caller(), checks);
+    request.json(json -> AclJson.PERMISSION_CHECK.list().write(json, answers));
   }
 
   /// Rewrites rules of Consul before 1.4.
-  private static void translate(ApiCall call) {
-    text(call, 200, RuleParser.translateLegacy(new String(call.body(), UTF_8)));
+  private static void translate(ApiRequest request) {
+    text(request, 200, RuleParser.translateLegacy(new String(request.body(), UTF_8)));
   }
 
-  private static void translateToken(ApiCall call) {
-    call.run(
-        new TokenReads.TranslateRules(AclRequests.pathId(call, "token")),
-        rules -> text(call, 200, rules));
+  private static void translateToken(ApiRequest request) {
+    request.run(
+        new TokenReads.TranslateRules(AclRequests.pathId(request, "token")),
+        rules -> text(request, 200, rules));
   }
 }

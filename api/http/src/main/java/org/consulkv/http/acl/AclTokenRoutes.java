@@ -9,7 +9,7 @@ import java.util.List;
 import org.consulkv.http.acl.AclRequests.Entry;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -37,13 +37,15 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
   void addTo(Routes routes, PrimaryRouting primary) {
     Route.Endpoint create =
         primary.unless(
-            call -> token(call).local(),
-            call -> call.respond(new TokenWrites.Create(token(call)), AclJson.TOKEN));
+            request -> token(request).local(),
+            request -> request.respond(new TokenWrites.Create(token(request)), AclJson.TOKEN));
     Route.Endpoint update = primary.unlessLocal(AclTokenRoutes::isLocal, AclTokenRoutes::update);
     Route.Endpoint delete =
-        call -> AclRequests.delete(call, new TokenWrites.Delete(pathId(call, "token")));
+        request -> AclRequests.delete(request, new TokenWrites.Delete(pathId(request, "token")));
     Route.Endpoint readOwn =
-        call -> reading.answerOwnToken(call, new TokenReads.Own(call.effectiveToken()), OWN_TOKEN);
+        request ->
+            reading.answerOwnToken(
+                request, new TokenReads.Own(request.effectiveToken()), OWN_TOKEN);
     routes.at("/v1/acl/token").on("PUT", Guard.ACL_WRITE, create);
     routes
         .at("/v1/acl/token/")
@@ -51,7 +53,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .on(
             "PUT",
             Guard.ACL_WRITE,
-            call -> (AclRequests.creates(call) ? create : update).answer(call))
+            request -> (AclRequests.creates(request) ? create : update).answer(request))
         .on("DELETE", Guard.ACL_WRITE, primary.unlessLocal(AclTokenRoutes::isLocal, delete))
         .with(ERRORS_CARRY_META);
     routes
@@ -64,43 +66,44 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .with(ERRORS_CARRY_META);
   }
 
-  private static TokenReads.Condition isLocal(ApiCall call) {
-    return new TokenReads.IsLocal(call.restText().split("/", 2)[0]);
+  private static TokenReads.Condition isLocal(ApiRequest request) {
+    return new TokenReads.IsLocal(request.restText().split("/", 2)[0]);
   }
 
-  private static NewToken token(ApiCall call) {
-    return AclRequests.body(call, AclJson.NEW_TOKEN, "Token decoding failed");
+  private static NewToken token(ApiRequest request) {
+    return AclRequests.body(request, AclJson.NEW_TOKEN, "Token decoding failed");
   }
 
-  private static void update(ApiCall call) {
-    String path = call.restText();
-    NewToken token = token(call);
+  private static void update(ApiRequest request) {
+    String path = request.restText();
+    NewToken token = token(request);
     if (path.endsWith(CLONE)) {
       AclId accessor = AclRequests.id(path.substring(0, path.length() - CLONE.length()), LOOKUP);
-      call.respond(new TokenWrites.Clone(accessor, token.description()), AclJson.TOKEN);
+      request.respond(new TokenWrites.Clone(accessor, token.description()), AclJson.TOKEN);
     } else {
-      call.respond(new TokenWrites.Update(AclRequests.id(path, LOOKUP), token), AclJson.TOKEN);
+      request.respond(new TokenWrites.Update(AclRequests.id(path, LOOKUP), token), AclJson.TOKEN);
     }
   }
 
-  private void read(ApiCall call) {
-    AclId accessor = pathId(call, "token");
-    if (call.query().has("expanded")) {
+  private void read(ApiRequest request) {
+    AclId accessor = pathId(request, "token");
+    if (request.query().has("expanded")) {
       reading.answer(
-          call,
+          request,
           new TokenReads.Expand(accessor, agent),
           new Entry<>(AclJson.EXPANDED_TOKEN, AclResolver.NOT_FOUND));
     } else {
-      reading.answer(call, new TokenReads.Get(accessor), TOKEN);
+      reading.answer(request, new TokenReads.Get(accessor), TOKEN);
     }
   }
 
-  private void list(ApiCall call) {
+  private void list(ApiRequest request) {
     var links =
         new TokenFilter(
-            parameterId(call, "token", "policy"),
-            parameterId(call, "token", "role"),
-            call.query().first("authmethod"));
-    reading.answer(call, new TokenReads.All(links, call.query().first("servicename")), TOKENS);
+            parameterId(request, "token", "policy"),
+            parameterId(request, "token", "role"),
+            request.query().first("authmethod"));
+    reading.answer(
+        request, new TokenReads.All(links, request.query().first("servicename")), TOKENS);
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.consulkv.http.acl.AclRequests.Entry;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -32,8 +32,10 @@ record AuthMethodRoutes(ReadHandler reading) {
       ResponseFormat.list(AclJson.BINDING_RULE::write);
 
   void addTo(Routes routes) {
-    Route.Endpoint deleteMethod = call -> delete(call, new AuthMethodOperations.Delete(name(call)));
-    Route.Endpoint deleteRule = call -> delete(call, new AuthMethodOperations.DeleteRule(id(call)));
+    Route.Endpoint deleteMethod =
+        request -> delete(request, new AuthMethodOperations.Delete(name(request)));
+    Route.Endpoint deleteRule =
+        request -> delete(request, new AuthMethodOperations.DeleteRule(id(request)));
     routes.at("/v1/acl/auth-method").on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod);
     routes.at("/v1/acl/binding-rule").on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeRule);
     List.of(
@@ -52,48 +54,49 @@ record AuthMethodRoutes(ReadHandler reading) {
         .forEach(route -> route.with(ERRORS_CARRY_META));
   }
 
-  private static String name(ApiCall call) {
-    return AclRequests.required(call, "auth method name");
+  private static String name(ApiRequest request) {
+    return AclRequests.required(request, "auth method name");
   }
 
-  private static void writeMethod(ApiCall call) {
-    AuthMethod method = body(call, AclJson.AUTH_METHOD, "AuthMethod decoding failed");
-    call.respond(
-        creates(call)
+  private static void writeMethod(ApiRequest request) {
+    AuthMethod method = body(request, AclJson.AUTH_METHOD, "AuthMethod decoding failed");
+    request.respond(
+        creates(request)
             ? new AuthMethodOperations.Create(method)
-            : new AuthMethodOperations.Update(name(call), method),
+            : new AuthMethodOperations.Update(name(request), method),
         AclJson.AUTH_METHOD);
   }
 
-  private void method(ApiCall call) {
-    reading.answer(call, new AuthMethodOperations.Get(name(call)), METHOD);
+  private void method(ApiRequest request) {
+    reading.answer(request, new AuthMethodOperations.Get(name(request)), METHOD);
   }
 
-  private void methods(ApiCall call) {
-    reading.answer(call, new AuthMethodOperations.All(), METHODS);
+  private void methods(ApiRequest request) {
+    reading.answer(request, new AuthMethodOperations.All(), METHODS);
   }
 
-  private static AclId id(ApiCall call) {
-    return AclRequests.pathId(call, "binding rule");
+  private static AclId id(ApiRequest request) {
+    return AclRequests.pathId(request, "binding rule");
   }
 
-  private static void writeRule(ApiCall call) {
-    call.respond(
-        creates(call)
-            ? new AuthMethodOperations.CreateRule(ruleBody(call))
-            : new AuthMethodOperations.UpdateRule(id(call), ruleBody(call)),
+  private static void writeRule(ApiRequest request) {
+    request.respond(
+        creates(request)
+            ? new AuthMethodOperations.CreateRule(ruleBody(request))
+            : new AuthMethodOperations.UpdateRule(id(request), ruleBody(request)),
         AclJson.BINDING_RULE);
   }
 
-  private static BindingRule ruleBody(ApiCall call) {
-    return body(call, AclJson.BINDING_RULE, "BindingRule decoding failed");
+  private static BindingRule ruleBody(ApiRequest request) {
+    return body(request, AclJson.BINDING_RULE, "BindingRule decoding failed");
   }
 
-  private void rule(ApiCall call) {
-    reading.answer(call, new AuthMethodOperations.GetRule(id(call)), RULE);
+  private void rule(ApiRequest request) {
+    reading.answer(request, new AuthMethodOperations.GetRule(id(request)), RULE);
   }
 
-  private void rules(ApiCall call) {
-    reading.answer(call, new AuthMethodOperations.Rules(call.query().first("authmethod")), RULES);
+  private void rules(ApiRequest request) {
+    reading.answer(
+        request, new AuthMethodOperations.Rules(request.query().first("authmethod")), RULES);
   }
 }

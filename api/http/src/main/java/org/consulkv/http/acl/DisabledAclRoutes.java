@@ -1,6 +1,6 @@
 package org.consulkv.http.acl;
 
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -70,7 +70,7 @@ public final class DisabledAclRoutes {
   }
 
   /// Says that access control is off.
-  public static void refuse(ApiCall call) {
-    AclRequests.text(call, STATUS, "ACL support disabled");
+  public static void refuse(ApiRequest request) {
+    AclRequests.text(request, STATUS, "ACL support disabled");
   }
 }

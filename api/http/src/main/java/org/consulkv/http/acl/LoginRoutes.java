@@ -4,7 +4,7 @@ import static org.consulkv.http.acl.AclRequests.MALFORMED_BODY;
 import static org.consulkv.http.acl.AclRequests.body;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -29,8 +29,9 @@ final class LoginRoutes {
   static void addTo(Routes routes, PrimaryRouting primary) {
     Route.Endpoint logout =
         primary.unlessLocal(
-            call -> new TokenReads.IsLocalSecret(call.effectiveToken()),
-            call -> AclRequests.delete(call, new LoginOperations.Logout(call.effectiveToken())));
+            request -> new TokenReads.IsLocalSecret(request.effectiveToken()),
+            request ->
+                AclRequests.delete(request, new LoginOperations.Logout(request.effectiveToken())));
     routes.at("/v1/acl/login").on("POST", Guard.NONE, LoginRoutes::login);
     routes.at("/v1/acl/logout").on("POST", Guard.NONE, logout);
     routes.at("/v1/acl/oidc/auth-url").on("POST", Guard.NONE, LoginRoutes::begin, MAX_BEGIN_BYTES);
@@ -40,22 +41,22 @@ final class LoginRoutes {
     routes.at("/v1/internal/ui/oidc-auth-methods").on("GET", Guard.NONE, LoginRoutes::providers);
   }
 
-  private static void login(ApiCall call) {
-    var given = body(call, LoginOperations.Credentials.JSON, MALFORMED_BODY);
-    call.respond(new LoginOperations.Login(given, call.clientIp()), AclJson.TOKEN);
+  private static void login(ApiRequest request) {
+    var given = body(request, LoginOperations.Credentials.JSON, MALFORMED_BODY);
+    request.respond(new LoginOperations.Login(given, request.clientIp()), AclJson.TOKEN);
   }
 
-  private static void begin(ApiCall call) {
-    var given = body(call, LoginOperations.OidcStart.JSON, MALFORMED_BODY);
-    call.respond(new LoginOperations.BeginOidc(given, call.clientIp()), AUTH_URL);
+  private static void begin(ApiRequest request) {
+    var given = body(request, LoginOperations.OidcStart.JSON, MALFORMED_BODY);
+    request.respond(new LoginOperations.BeginOidc(given, request.clientIp()), AUTH_URL);
   }
 
-  private static void complete(ApiCall call) {
-    var given = body(call, LoginOperations.OidcCallback.JSON, MALFORMED_BODY);
-    call.respond(new LoginOperations.CompleteOidc(given, call.clientIp()), AclJson.TOKEN);
+  private static void complete(ApiRequest request) {
+    var given = body(request, LoginOperations.OidcCallback.JSON, MALFORMED_BODY);
+    request.respond(new LoginOperations.CompleteOidc(given, request.clientIp()), AclJson.TOKEN);
   }
 
-  private static void providers(ApiCall call) {
-    call.respond(new LoginOperations.OidcProviders(), LoginOperations.Provider.JSON.list());
+  private static void providers(ApiRequest request) {
+    request.respond(new LoginOperations.OidcProviders(), LoginOperations.Provider.JSON.list());
   }
 }

@@ -15,7 +15,7 @@ import org.consulkv.http.acl.AclRequests.Entry;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
@@ -46,9 +46,9 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
     Route.Endpoint writePolicy = routing.inPrimary(PolicyRoutes::writePolicy);
     Route.Endpoint writeRole = routing.inPrimary(PolicyRoutes::writeRole);
     Route.Endpoint deletePolicy =
-        call -> delete(call, new PolicyOperations.Delete(pathId(call, "policy")));
+        request -> delete(request, new PolicyOperations.Delete(pathId(request, "policy")));
     Route.Endpoint deleteRole =
-        call -> delete(call, new RoleOperations.Delete(pathId(call, "role")));
+        request -> delete(request, new RoleOperations.Delete(pathId(request, "role")));
     routes.at("/v1/acl/policy").on("PUT", Guard.ACL_WRITE, writePolicy);
     routes.at("/v1/acl/role").on("PUT", Guard.ACL_WRITE, writeRole);
     List.of(
@@ -69,18 +69,18 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
         .forEach(route -> route.with(ERRORS_CARRY_META));
   }
 
-  private static void writePolicy(ApiCall call) {
-    var policy = body(call, AclJson.NEW_POLICY, "Policy decoding failed");
-    call.run(
-        creates(call)
+  private static void writePolicy(ApiRequest request) {
+    var policy = body(request, AclJson.NEW_POLICY, "Policy decoding failed");
+    request.run(
+        creates(request)
             ? new PolicyOperations.Create(policy)
-            : new PolicyOperations.Update(pathId(call, "policy"), policy),
-        stored -> answerWrite(call, stored));
+            : new PolicyOperations.Update(pathId(request, "policy"), policy),
+        stored -> answerWrite(request, stored));
   }
 
   /// Rules without effect are accepted, so they are reported in headers and in the log.
-  private static void answerWrite(ApiCall call, Policy policy) {
-    Response reply = call.reply(200);
+  private static void answerWrite(ApiRequest request, Policy policy) {
+    Response reply = request.reply(200);
     for (String warning : RuleParser.warnings(policy.rules())) {
       LOG.atWarn()
           .addKeyValue("policy", policy.name())
@@ -88,41 +88,41 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
           .log("part of an ACL policy has no effect");
       reply.header(WARNING, warning.replaceAll("[^ -~]", "?"));
     }
-    call.json(reply, json -> AclJson.POLICY.write(json, policy));
+    request.json(reply, json -> AclJson.POLICY.write(json, policy));
   }
 
-  private void policy(ApiCall call) {
-    reading.answer(call, new PolicyOperations.Get(pathId(call, "policy")), POLICY);
+  private void policy(ApiRequest request) {
+    reading.answer(request, new PolicyOperations.Get(pathId(request, "policy")), POLICY);
   }
 
-  private void policyByName(ApiCall call) {
+  private void policyByName(ApiRequest request) {
     // Consul's client for Go escapes a slash twice. No name contains a percent sign.
-    String name = required(call, "policy Name").replace("%2F", "/");
-    reading.answer(call, new PolicyOperations.Named(name), POLICY);
+    String name = required(request, "policy Name").replace("%2F", "/");
+    reading.answer(request, new PolicyOperations.Named(name), POLICY);
   }
 
-  private void policies(ApiCall call) {
-    reading.answer(call, new PolicyOperations.All(), POLICIES);
+  private void policies(ApiRequest request) {
+    reading.answer(request, new PolicyOperations.All(), POLICIES);
   }
 
-  private static void writeRole(ApiCall call) {
-    var role = body(call, AclJson.NEW_ROLE, "Role decoding failed");
-    call.respond(
-        creates(call)
+  private static void writeRole(ApiRequest request) {
+    var role = body(request, AclJson.NEW_ROLE, "Role decoding failed");
+    request.respond(
+        creates(request)
             ? new RoleOperations.Create(role)
-            : new RoleOperations.Update(pathId(call, "role"), role),
+            : new RoleOperations.Update(pathId(request, "role"), role),
         AclJson.ROLE);
   }
 
-  private void role(ApiCall call) {
-    reading.answer(call, new RoleOperations.Get(pathId(call, "role")), ROLE);
+  private void role(ApiRequest request) {
+    reading.answer(request, new RoleOperations.Get(pathId(request, "role")), ROLE);
   }
 
-  private void roleByName(ApiCall call) {
-    reading.answer(call, new RoleOperations.Named(required(call, "role Name")), ROLE);
+  private void roleByName(ApiRequest request) {
+    reading.answer(request, new RoleOperations.Named(required(request, "role Name")), ROLE);
   }
 
-  private void roles(ApiCall call) {
-    reading.answer(call, new RoleOperations.All(parameterId(call, "role", "policy")), ROLES);
+  private void roles(ApiRequest request) {
+    reading.answer(request, new RoleOperations.All(parameterId(request, "role", "policy")), ROLES);
   }
 }

@@ -4,7 +4,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.server.security.acl.TokenReads;
@@ -14,30 +14,30 @@ import org.consulkv.server.security.acl.TokenReads;
 record PrimaryRouting(ReadHandler reading, RequestRouting routing) {
   /// For reads of tokens.
   Route.Endpoint unlessReplicated(Route.Endpoint endpoint) {
-    return unless(call -> holds(call, new TokenReads.AreStoredHere()), endpoint);
+    return unless(request -> holds(request, new TokenReads.AreStoredHere()), endpoint);
   }
 
   /// For writes of an existing token. An unknown token may be a global one that is not replicated.
   Route.Endpoint unlessLocal(
-      Function<ApiCall, TokenReads.Condition> isLocal, Route.Endpoint endpoint) {
+      Function<ApiRequest, TokenReads.Condition> isLocal, Route.Endpoint endpoint) {
     if (routing.isPrimary()) {
       return endpoint;
     }
-    Route.Endpoint routed = unless(call -> holds(call, isLocal.apply(call)), endpoint);
-    return call -> {
-      routing.require(call);
-      reading.afterBarrier(call, ReadOptions.PLAIN, () -> routed.answer(call));
+    Route.Endpoint routed = unless(request -> holds(request, isLocal.apply(request)), endpoint);
+    return request -> {
+      routing.require(request);
+      reading.afterBarrier(request, ReadOptions.PLAIN, () -> routed.answer(request));
     };
   }
 
-  Route.Endpoint unless(Predicate<ApiCall> isLocal, Route.Endpoint endpoint) {
+  Route.Endpoint unless(Predicate<ApiRequest> isLocal, Route.Endpoint endpoint) {
     Route.Endpoint forwarded = routing.inPrimary(endpoint);
     return routing.isPrimary()
         ? endpoint
-        : call -> (isLocal.test(call) ? endpoint : forwarded).answer(call);
+        : request -> (isLocal.test(request) ? endpoint : forwarded).answer(request);
   }
 
-  private static boolean holds(ApiCall call, TokenReads.Condition condition) {
-    return call.api().operations().read(call.caller(), condition).value();
+  private static boolean holds(ApiRequest request, TokenReads.Condition condition) {
+    return request.api().operations().read(request.caller(), condition).value();
   }
 }

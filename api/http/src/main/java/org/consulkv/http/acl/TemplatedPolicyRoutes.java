@@ -3,7 +3,7 @@ package org.consulkv.http.acl;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.Choices;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.server.security.acl.AclJson;
@@ -29,29 +29,29 @@ final class TemplatedPolicyRoutes {
         .answeredBy(Route.Scope.AGENT);
   }
 
-  private static void list(ApiCall call) {
+  private static void list(ApiRequest request) {
     Map<String, PolicyTemplate> byName = new TreeMap<>();
     PolicyTemplate.ALL.forEach(template -> byName.put(template.name(), template));
-    call.json(json -> AclJson.POLICY_TEMPLATE.map().write(json, byName));
+    request.json(json -> AclJson.POLICY_TEMPLATE.map().write(json, byName));
   }
 
-  private static void read(ApiCall call) {
-    PolicyTemplate template = named(call);
-    call.json(json -> AclJson.POLICY_TEMPLATE.write(json, template));
+  private static void read(ApiRequest request) {
+    PolicyTemplate template = named(request);
+    request.json(json -> AclJson.POLICY_TEMPLATE.write(json, template));
   }
 
-  private static void preview(ApiCall call) {
-    PolicyTemplate template = named(call);
+  private static void preview(ApiRequest request) {
+    PolicyTemplate template = named(request);
     Policy policy =
         template.preview(
-            call.rawBody().length == 0
+            request.rawBody().length == 0
                 ? ""
-                : AclRequests.body(call, AclJson.VARIABLES, AclRequests.MALFORMED_BODY).name());
-    call.json(json -> AclJson.POLICY.write(json, policy));
+                : AclRequests.body(request, AclJson.VARIABLES, AclRequests.MALFORMED_BODY).name());
+    request.json(json -> AclJson.POLICY.write(json, policy));
   }
 
-  private static PolicyTemplate named(ApiCall call) {
-    String name = AclRequests.required(call, "templated policy Name");
+  private static PolicyTemplate named(ApiRequest request) {
+    String name = AclRequests.required(request, "templated policy Name");
     return PolicyTemplate.find(name)
         .orElseThrow(() ->
             AclRequests.badRequest(

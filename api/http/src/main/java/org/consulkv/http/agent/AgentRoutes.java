@@ -12,7 +12,7 @@ import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
@@ -73,75 +73,79 @@ public final class AgentRoutes {
         .answeredBy(Route.Scope.DATACENTER);
   }
 
-  private void self(ApiCall call) {
+  private void self(ApiRequest request) {
     AgentSelf self = agent.self();
-    call.json(json -> AgentJson.SELF.write(json, self));
+    request.json(json -> AgentJson.SELF.write(json, self));
   }
 
   /// Lists the members of a pool. Network segments are not supported; `_all` selects all members.
-  private void members(ApiCall call) {
-    String segment = call.query().first("segment");
+  private void members(ApiRequest request) {
+    String segment = request.query().first("segment");
     if (!segment.isEmpty() && !segment.equals("_all")) {
       throw new ApiException(
           ErrorKind.REFUSED, "Network segments are not supported in this version of Consul");
     }
-    List<Member> all = agent.members(MembershipRoutes.namesWan(call));
-    List<Member> members = call.caller().readable(READABLE, all);
-    call.follow(
-        filters.select(call.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
+    List<Member> all = agent.members(MembershipRoutes.namesWan(request));
+    List<Member> members = request.caller().readable(READABLE, all);
+    request.follow(
+        filters.select(
+            request.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
         selected -> {
-          var reply = call.reply(200);
-          if (call.hasToken() && members.size() < all.size()) {
+          var reply = request.reply(200);
+          if (request.hasToken() && members.size() < all.size()) {
             reply.header(Headers.FILTERED, "true");
           }
-          call.json(reply, json -> AgentJson.MEMBER.list().write(json, selected));
+          request.json(reply, json -> AgentJson.MEMBER.list().write(json, selected));
         });
   }
 
   /// Lists the members of a datacenter with their releases.
-  private void agents(ApiCall call) {
-    call.api().routing().require(call);
-    List<Member> members = call.caller().readable(READABLE, agent.members(false));
-    call.follow(
-        filters.select(call.query().first("filter"), text -> Filter.parse(text, SUMMARY), members),
-        selected -> call.json(json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected)));
+  private void agents(ApiRequest request) {
+    request.api().routing().require(request);
+    List<Member> members = request.caller().readable(READABLE, agent.members(false));
+    request.follow(
+        filters.select(
+            request.query().first("filter"), text -> Filter.parse(text, SUMMARY), members),
+        selected -> request.json(json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected)));
   }
 
-  private void metrics(ApiCall call) {
+  private void metrics(ApiRequest request) {
     boolean prometheus =
-        call.query().first("format").equals("prometheus")
-            || AcceptedMetricsFormat.isPrometheus(call.header("Accept"));
+        request.query().first("format").equals("prometheus")
+            || AcceptedMetricsFormat.isPrometheus(request.header("Accept"));
     if (!prometheus) {
-      call.json(json -> AgentJson.METRICS.write(json, agent.metrics().dump()));
+      request.json(json -> AgentJson.METRICS.write(json, agent.metrics().dump()));
       return;
     }
     Optional<String> text = agent.metrics().prometheus();
     if (text.isEmpty()) {
       String off = "Prometheus is not enabled since its retention time is not positive";
-      call.send(
-          call.reply(415)
+      request.send(
+          request
+              .reply(415)
               .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
               .body(off.getBytes(UTF_8)));
     } else {
-      call.follow(
+      request.follow(
           CompletableFuture.supplyAsync(() -> text.get() + PrometheusProcess.text(), mayBlock),
           all ->
-              call.send(
-                  call.reply(200)
+              request.send(
+                  request
+                      .reply(200)
                       .header(Response.CONTENT_TYPE, PROMETHEUS)
                       .body(all.getBytes(UTF_8))));
     }
   }
 
-  private void host(ApiCall call) {
-    call.follow(
+  private void host(ApiRequest request) {
+    request.follow(
         CompletableFuture.supplyAsync(HostInfo::gather, mayBlock),
-        facts -> call.json(json -> Json.value(json, facts)));
+        facts -> request.json(json -> Json.value(json, facts)));
   }
 
-  private void version(ApiCall call) {
+  private void version(ApiRequest request) {
     Object version = agent.self().config().get("Version");
-    call.json(json -> {
+    request.json(json -> {
       json.writeStartObject();
       json.writeStringField("SHA", Release.current().commit());
       json.writeStringField("BuildDate", Release.current().date());
@@ -152,21 +156,22 @@ public final class AgentRoutes {
   }
 
   /// Answers the readiness probe of a server. Consul has no such endpoint.
-  private void ready(ApiCall call) {
+  private void ready(ApiRequest request) {
     if (agent.server().isEmpty()) {
-      throw ApiCall.badRequest("this is a client agent; probe /v1/status/leader instead");
+      throw ApiRequest.badRequest("this is a client agent; probe /v1/status/leader instead");
     }
-    call.run(
+    request.run(
         new Readiness.Probe(agent.awaitsInitialTokens()),
         readiness ->
-            call.send(
-                call.reply(readiness.ready() ? 200 : 503)
+            request.send(
+                request
+                    .reply(readiness.ready() ? 200 : 503)
                     .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
                     .body(readiness.description().getBytes(UTF_8))));
   }
 
-  private void reload(ApiCall call) {
-    call.follow(CompletableFuture.runAsync(this::reload, mayBlock), done -> call.ok());
+  private void reload(ApiRequest request) {
+    request.follow(CompletableFuture.runAsync(this::reload, mayBlock), done -> request.ok());
   }
 
   private void reload() {
@@ -178,28 +183,28 @@ public final class AgentRoutes {
   }
 
   /// Responds after the node has left the cluster; then the agent stops.
-  private void leave(ApiCall call) {
-    call.follow(agent.leave(), left -> call.ok());
+  private void leave(ApiRequest request) {
+    request.follow(agent.leave(), left -> request.ok());
   }
 
   /// Changes one of the agent's own tokens at run time.
-  private void setToken(ApiCall call) {
-    Authenticator access = call.api().access();
+  private void setToken(ApiRequest request) {
+    Authenticator access = request.api().access();
     if (!access.isEnabled()) {
-      DisabledAclRoutes.refuse(call);
+      DisabledAclRoutes.refuse(request);
       return;
     }
     String secret =
-        call.decode(bytes ->
+        request.decode(bytes ->
             JsonObject.of(JsonReader.read(bytes)).onlyKnows(List.of("Token")).text("Token"));
-    String name = call.restText();
+    String name = request.restText();
     Optional<AgentTokens.Kind> kind = AgentTokens.Kind.parse(name);
     if (kind.isEmpty()) {
       throw new ApiException(ErrorKind.NOT_FOUND, "Token \"" + name + "\" is unknown");
     }
-    call.follow(
+    request.follow(
         CompletableFuture.runAsync(() -> access.tokens().set(kind.get(), secret), mayBlock),
-        _ -> call.ok());
+        _ -> request.ok());
   }
 
   /// Decides from an `Accept` header whether a client gets metrics in Prometheus's text format or

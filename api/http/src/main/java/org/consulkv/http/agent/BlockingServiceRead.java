@@ -4,7 +4,7 @@ import io.netty.util.concurrent.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.TokenWatch;
 import org.consulkv.node.local.LocalChangeNotifier.Subscription;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: its connection's event loop.
 final class BlockingServiceRead implements PendingResponse {
-  private final ApiCall call;
+  private final ApiRequest request;
   private final LocalState state;
   private final ServiceJson serviceJson;
   private final String id;
@@ -30,13 +30,13 @@ final class BlockingServiceRead implements PendingResponse {
   private @Nullable Future<?> timer;
   private boolean ended;
 
-  BlockingServiceRead(ApiCall call, LocalState state, ServiceJson serviceJson, String id) {
-    this.call = call;
-    token = new TokenWatch(call, this::answerNow);
+  BlockingServiceRead(ApiRequest request, LocalState state, ServiceJson serviceJson, String id) {
+    this.request = request;
+    token = new TokenWatch(request, this::answerNow);
     this.state = state;
     this.serviceJson = serviceJson;
     this.id = id;
-    knownHash = call.query().first("hash");
+    knownHash = request.query().first("hash");
   }
 
   /// Responds immediately, or when the service changes or the time is up.
@@ -47,11 +47,13 @@ final class BlockingServiceRead implements PendingResponse {
     }
     // Subscribe before the first check, so that no change is missed.
     subscription =
-        state.changes().ofService(id, () -> call.exchange().loop().execute(this::finishIfChanged));
+        state
+            .changes()
+            .ofService(id, () -> request.exchange().loop().execute(this::finishIfChanged));
     finishIfChanged();
     if (!ended) {
-      call.exchange().setPending(this);
-      timer = call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+      request.exchange().setPending(this);
+      timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
       token.start();
     }
   }
@@ -70,18 +72,18 @@ final class BlockingServiceRead implements PendingResponse {
     end();
     Optional<Service> found = state.service(id).map(LocalService::service);
     if (found.isEmpty()) {
-      call.fail(new ApiException(ErrorKind.NOT_FOUND, "unknown service ID: " + id));
+      request.fail(new ApiException(ErrorKind.NOT_FOUND, "unknown service ID: " + id));
       return;
     }
     Service service = found.get();
-    call.authorizeAgain(() -> send(service), call::fail);
+    request.authorizeAgain(() -> send(service), request::fail);
   }
 
   private void send(Service service) {
-    call.caller().require(AgentPermissions.toReadService(service.name()).concealingName());
+    request.caller().require(AgentPermissions.toReadService(service.name()).concealingName());
     String hash = serviceJson.hash(service);
-    call.json(
-        call.reply(200).header(Headers.CONTENT_HASH, hash),
+    request.json(
+        request.reply(200).header(Headers.CONTENT_HASH, hash),
         json -> serviceJson.write(json, service, hash));
   }
 

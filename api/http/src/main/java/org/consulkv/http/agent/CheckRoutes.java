@@ -7,7 +7,7 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.http.definition.DefinitionBodyReader;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -56,30 +56,40 @@ public final class CheckRoutes {
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister),
             routes
                 .at("/v1/agent/check/pass/")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, call -> report(call, CheckStatus.PASSING)),
+                .on(
+                    "PUT",
+                    Guard.DECIDED_BY_ENDPOINT,
+                    request -> report(request, CheckStatus.PASSING)),
             routes
                 .at("/v1/agent/check/warn/")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, call -> report(call, CheckStatus.WARNING)),
+                .on(
+                    "PUT",
+                    Guard.DECIDED_BY_ENDPOINT,
+                    request -> report(request, CheckStatus.WARNING)),
             routes
                 .at("/v1/agent/check/fail/")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, call -> report(call, CheckStatus.CRITICAL)),
+                .on(
+                    "PUT",
+                    Guard.DECIDED_BY_ENDPOINT,
+                    request -> report(request, CheckStatus.CRITICAL)),
             routes.at("/v1/agent/check/update/").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
 
-  private void checks(ApiCall call) {
+  private void checks(ApiRequest request) {
     List<Check> readable =
-        call.caller()
+        request
+            .caller()
             .readable(
                 AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
-    String filter = call.query().first("filter");
-    call.follow(
+    String filter = request.query().first("filter");
+    request.follow(
         filters.select(filter, text -> Filter.parse(text, CatalogSelectors.CHECK, ""), readable),
-        checks -> respond(call, checks));
+        checks -> respond(request, checks));
   }
 
-  private static void respond(ApiCall call, List<Check> checks) {
-    call.json(json -> {
+  private static void respond(ApiRequest request, List<Check> checks) {
+    request.json(json -> {
       json.writeStartObject();
       for (Check check : checks) {
         json.writeFieldName(check.id());
@@ -89,27 +99,28 @@ public final class CheckRoutes {
     });
   }
 
-  private void register(ApiCall call) {
-    CheckDefinition definition = DefinitionBodyReader.check(call);
-    call.caller()
+  private void register(ApiRequest request) {
+    CheckDefinition definition = DefinitionBodyReader.check(request);
+    request
+        .caller()
         .audit()
         .concerns(() ->
             definition.serviceId().isEmpty()
                 ? List.of("check:" + definition.id())
                 : List.of("check:" + definition.id(), "service:" + definition.serviceId()));
     changes.apply(
-        call,
+        request,
         () -> permissions.toRegister(definition),
         () -> registrations.register(definition, Origin.REMOTE));
   }
 
-  private void deregister(ApiCall call) {
-    String id = call.restText();
+  private void deregister(ApiRequest request) {
+    String id = request.restText();
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "CheckID missing");
     }
     changes.apply(
-        call, () -> permissions.toChange(existing(id)), () -> registrations.deregisterCheck(id));
+        request, () -> permissions.toChange(existing(id)), () -> registrations.deregisterCheck(id));
   }
 
   /// Clients register a check again when they get status 404.
@@ -123,39 +134,39 @@ public final class CheckRoutes {
                 "Unknown check ID " + Quoting.go(id) + ": this agent has no check with that ID"));
   }
 
-  private void report(ApiCall call, CheckStatus status) {
-    heartbeat(call, status, call.query().first("note"));
+  private void report(ApiRequest request, CheckStatus status) {
+    heartbeat(request, status, request.query().first("note"));
   }
 
-  private void update(ApiCall call) {
+  private void update(ApiRequest request) {
     String status;
     String output;
     try {
-      JsonObject fields = JsonObject.of(JsonReader.read(call.body()));
+      JsonObject fields = JsonObject.of(JsonReader.read(request.body()));
       fields.onlyKnows(UPDATE_FIELDS);
       status = fields.text("Status");
       output = fields.text("Output");
     } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
+      throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
     }
     CheckStatus known =
         CheckStatus.of(status)
-            .orElseThrow(() -> ApiCall.badRequest("Invalid check status: '" + status + "'"));
-    heartbeat(call, known, output);
+            .orElseThrow(() -> ApiRequest.badRequest("Invalid check status: '" + status + "'"));
+    heartbeat(request, known, output);
   }
 
-  private void heartbeat(ApiCall call, CheckStatus status, String output) {
-    String id = call.restText();
+  private void heartbeat(ApiRequest request, CheckStatus status, String output) {
+    String id = request.restText();
     Check before = existing(id);
-    call.caller().require(permissions.toChange(before));
+    request.caller().require(permissions.toChange(before));
     if (!registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
     if (before.status().equals(status.text())) {
-      call.ok();
+      request.ok();
     } else {
-      changes.respondWhenSynced(call);
+      changes.respondWhenSynced(request);
     }
   }
 }

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.jspecify.annotations.Nullable;
 
 /// A response that ends when the client disconnects, the agent stops, or the caller's token no
@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class EndlessResponse implements PendingResponse, Runnable {
   private static final long CHECK_MILLIS = 1_000;
 
-  private final ApiCall call;
+  private final ApiRequest request;
   private final ResponseStream answer;
   private final Runnable everySecond;
   private final Runnable ended;
   private @Nullable Future<?> checks;
 
   private EndlessResponse(
-      ApiCall call, ResponseStream answer, Runnable everySecond, Runnable ended) {
-    this.call = call;
+      ApiRequest request, ResponseStream answer, Runnable everySecond, Runnable ended) {
+    this.request = request;
     this.answer = answer;
     this.everySecond = everySecond;
     this.ended = ended;
@@ -30,18 +30,20 @@ final class EndlessResponse implements PendingResponse, Runnable {
 
   /// @param everySecond sends what is new
   /// @param ended runs when nothing more is to be sent
-  static void start(ApiCall call, ResponseStream answer, Runnable everySecond, Runnable ended) {
-    EndlessResponse response = new EndlessResponse(call, answer, everySecond, ended);
+  static void start(
+      ApiRequest request, ResponseStream answer, Runnable everySecond, Runnable ended) {
+    EndlessResponse response = new EndlessResponse(request, answer, everySecond, ended);
     response.checks =
-        call.exchange()
+        request
+            .exchange()
             .loop()
             .scheduleAtFixedRate(response, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-    call.exchange().setPending(response);
+    request.exchange().setPending(response);
   }
 
   @Override
   public void run() {
-    call.authorizeAgain(everySecond, _ -> answerNow());
+    request.authorizeAgain(everySecond, _ -> answerNow());
   }
 
   @Override

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.node.Agent;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
@@ -30,20 +30,21 @@ public final class LocalChanges {
   /// services and checks that the change replaces.
   ///
   /// @param change may block
-  void apply(ApiCall call, Supplier<Permission> needed, Runnable change) {
-    Caller caller = call.caller();
+  void apply(ApiRequest request, Supplier<Permission> needed, Runnable change) {
+    Caller caller = request.caller();
     Runnable authorization = () -> caller.require(needed.get());
     authorization.run();
-    apply(call, () -> agent.registrations().authorized(authorization, change));
+    apply(request, () -> agent.registrations().authorized(authorization, change));
   }
 
   /// @param change may block
-  void apply(ApiCall call, Runnable change) {
-    call.follow(CompletableFuture.runAsync(change, mayBlock), _ -> respondWhenSynced(call));
+  void apply(ApiRequest request, Runnable change) {
+    request.follow(CompletableFuture.runAsync(change, mayBlock), _ -> respondWhenSynced(request));
   }
 
-  void respondWhenSynced(ApiCall call) {
-    call.follow(
-        agent.synced().completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS), _ -> call.ok());
+  void respondWhenSynced(ApiRequest request) {
+    request.follow(
+        agent.synced().completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS),
+        _ -> request.ok());
   }
 }

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
@@ -38,32 +38,32 @@ public final class LocalHealthRoutes {
         .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName);
   }
 
-  private void byId(ApiCall call) {
-    String id = call.restText();
+  private void byId(ApiRequest request) {
+    String id = request.restText();
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing serviceID");
     }
     Optional<Service> service = state.service(id).map(LocalService::service);
     if (service.isEmpty()) {
-      unknownId(call, "ServiceId " + id + " not found");
+      unknownId(request, "ServiceId " + id + " not found");
       return;
     }
-    call.caller().require(AgentPermissions.toReadService(service.get().name()).concealingName());
+    request.caller().require(AgentPermissions.toReadService(service.get().name()).concealingName());
     LocalHealth health = LocalHealth.of(state, service.get());
-    if (wantsText(call)) {
-      text(call, httpStatus(health.status()), health.status().text());
+    if (wantsText(request)) {
+      text(request, httpStatus(health.status()), health.status().text());
     } else {
-      call.json(
-          reply(call, httpStatus(health.status()), health.status().text()),
+      request.json(
+          reply(request, httpStatus(health.status()), health.status().text()),
           json -> LocalHealthJson.write(json, health, serviceJson));
     }
   }
 
-  private static void unknownId(ApiCall call, String reason) {
-    call.json(
-        reply(call, 404, reason),
+  private static void unknownId(ApiRequest request, String reason) {
+    request.json(
+        reply(request, 404, reason),
         json -> {
-          if (wantsText(call)) {
+          if (wantsText(request)) {
             json.writeString(reason);
             return;
           }
@@ -75,8 +75,8 @@ public final class LocalHealthRoutes {
         });
   }
 
-  private void byName(ApiCall call) {
-    String name = call.restText();
+  private void byName(ApiRequest request) {
+    String name = request.restText();
     if (name.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "Bad request: Missing service Name");
     }
@@ -84,12 +84,12 @@ public final class LocalHealthRoutes {
     LocalHealth.Status worst = LocalHealth.worst(all);
     int status = all.isEmpty() ? 404 : httpStatus(worst);
     String reason = all.isEmpty() ? "ServiceName " + name + " Not Found" : worst.text();
-    if (wantsText(call)) {
-      text(call, status, reason);
+    if (wantsText(request)) {
+      text(request, status, reason);
       return;
     }
-    call.json(
-        reply(call, status, reason),
+    request.json(
+        reply(request, status, reason),
         json -> {
           json.writeStartArray();
           for (LocalHealth health : all) {
@@ -107,22 +107,23 @@ public final class LocalHealthRoutes {
     };
   }
 
-  private static boolean wantsText(ApiCall call) {
-    Optional<String> format = call.query().value("format");
+  private static boolean wantsText(ApiRequest request) {
+    Optional<String> format = request.query().value("format");
     return format.isPresent()
         ? format.get().equals("text")
-        : call.header("Accept").equals("text/plain");
+        : request.header("Accept").equals("text/plain");
   }
 
-  private static Response reply(ApiCall call, int status, String reason) {
+  private static Response reply(ApiRequest request, int status, String reason) {
     // Headers are written with one byte for each character, and the reason may contain any name.
-    return call.reply(status)
+    return request
+        .reply(status)
         .header(Headers.REASON, new String(reason.getBytes(UTF_8), ISO_8859_1));
   }
 
-  private static void text(ApiCall call, int status, String text) {
-    call.send(
-        reply(call, status, text)
+  private static void text(ApiRequest request, int status, String text) {
+    request.send(
+        reply(request, status, text)
             .header(Response.CONTENT_TYPE, "text/plain")
             .body(text.getBytes(UTF_8)));
   }

@@ -2,7 +2,7 @@ package org.consulkv.http.agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.node.Agent;
@@ -28,26 +28,26 @@ public final class MembershipRoutes {
 
   /// Whether the request concerns the WAN pool: `?wan` with any value, as in Consul. Without a
   /// value it has no effect.
-  static boolean namesWan(ApiCall call) {
-    return !call.query().first("wan").isEmpty();
+  static boolean namesWan(ApiRequest request) {
+    return !request.query().first("wan").isEmpty();
   }
 
-  private void join(ApiCall call) {
-    String address = call.restText();
-    boolean wan = namesWan(call);
-    change(call, () -> agent.join(address, wan));
+  private void join(ApiRequest request) {
+    String address = request.restText();
+    boolean wan = namesWan(request);
+    change(request, () -> agent.join(address, wan));
   }
 
-  private void forceLeave(ApiCall call) {
-    String node = call.restText();
-    boolean prune = call.query().has("prune");
-    boolean wan = call.query().has("wan");
-    String token = call.effectiveToken();
-    change(call, () -> agent.forceLeave(node, prune, wan, token));
+  private void forceLeave(ApiRequest request) {
+    String node = request.restText();
+    boolean prune = request.query().has("prune");
+    boolean wan = request.query().has("wan");
+    String token = request.effectiveToken();
+    change(request, () -> agent.forceLeave(node, prune, wan, token));
   }
 
-  private void change(ApiCall call, Runnable change) {
-    call.follow(
+  private void change(ApiRequest request, Runnable change) {
+    request.follow(
         CompletableFuture.runAsync(
             () -> {
               try {
@@ -57,6 +57,6 @@ public final class MembershipRoutes {
               }
             },
             mayBlock),
-        _ -> call.ok());
+        _ -> request.ok());
   }
 }

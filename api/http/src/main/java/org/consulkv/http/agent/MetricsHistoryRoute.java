@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.node.metrics.Metrics;
@@ -22,11 +22,11 @@ public final class MetricsHistoryRoute {
     routes.at("/v1/agent/metrics/history").on("GET", Guard.AGENT_READ, this::history);
   }
 
-  private void history(ApiCall call) {
+  private void history(ApiRequest request) {
     MetricsHistory history = metrics.history();
-    call.json(json -> {
+    request.json(json -> {
       json.writeStartObject();
-      json.writeStringField("Node", call.nodeName());
+      json.writeStringField("Node", request.nodeName());
       json.writeArrayFieldStart("Times");
       for (Instant time : history.times()) {
         json.writeNumber(time.getEpochSecond());

@@ -1,7 +1,7 @@
 package org.consulkv.http.agent;
 
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
@@ -23,11 +23,11 @@ public final class MetricsStreamRoute {
     routes.at("/v1/agent/metrics/stream").on("GET", Guard.AGENT_READ, this::stream);
   }
 
-  private void stream(ApiCall call) {
-    ResponseStream answer = call.exchange().stream(call.reply(200).headerLines(Headers.JSON));
+  private void stream(ApiRequest request) {
+    ResponseStream answer = request.exchange().stream(request.reply(200).headerLines(Headers.JSON));
     Lines lines = new Lines(metrics, answer);
     lines.run();
-    EndlessResponse.start(call, answer, lines, () -> {});
+    EndlessResponse.start(request, answer, lines, () -> {});
   }
 
   /// Sends each interval once. Threading: the connection's event loop.

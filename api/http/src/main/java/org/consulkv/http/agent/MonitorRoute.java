@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.consulkv.config.LogLevel;
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.node.log.LogStream;
@@ -21,15 +21,16 @@ public final class MonitorRoute {
     routes.at("/v1/agent/monitor").on("GET", Guard.AGENT_READ, this::monitor);
   }
 
-  private void monitor(ApiCall call) {
-    String requested = call.query().first("loglevel");
+  private void monitor(ApiRequest request) {
+    String requested = request.query().first("loglevel");
     LogLevel level =
         LogLevel.parse(requested.isEmpty() ? "INFO" : requested)
-            .orElseThrow(() -> ApiCall.badRequest("Bad request: Unknown log level: " + requested));
-    boolean json = call.query().has("logjson");
-    ResponseStream answer = call.exchange().stream(call.reply(200));
+            .orElseThrow(
+                () -> ApiRequest.badRequest("Bad request: Unknown log level: " + requested));
+    boolean json = request.query().has("logjson");
+    ResponseStream answer = request.exchange().stream(request.reply(200));
     LogStream.Subscription subscription =
         logs.subscribe(level, json, line -> answer.offer(line.getBytes(UTF_8)));
-    EndlessResponse.start(call, answer, () -> {}, subscription::close);
+    EndlessResponse.start(request, answer, () -> {}, subscription::close);
   }
 }

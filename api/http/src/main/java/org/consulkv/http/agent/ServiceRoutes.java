@@ -12,7 +12,7 @@ import org.consulkv.config.definition.Sidecar;
 import org.consulkv.http.catalog.RegisterRoutes;
 import org.consulkv.http.definition.DefinitionBodyReader;
 import org.consulkv.http.read.WaitTimes;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -77,35 +77,37 @@ public final class ServiceRoutes {
     routes.at("/v1/agent/maintenance").on("PUT", Guard.NODE_WRITE, this::maintainNode);
   }
 
-  private void services(ApiCall call) {
+  private void services(ApiRequest request) {
     List<Service> readable =
-        call.caller()
+        request
+            .caller()
             .readable(
                 AgentPermissions.SERVICES,
                 state.services().stream().map(LocalService::service).toList());
-    String filter = call.query().first("filter");
-    call.follow(
+    String filter = request.query().first("filter");
+    request.follow(
         filters.select(filter, text -> Filter.parse(text, CatalogSelectors.SERVICE), readable),
-        services -> call.json(json -> serviceJson.map(json, services)));
+        services -> request.json(json -> serviceJson.map(json, services)));
   }
 
-  private void service(ApiCall call) {
-    new BlockingServiceRead(call, state, serviceJson, call.restText())
-        .answer(waits.nanos(wait(call)));
+  private void service(ApiRequest request) {
+    new BlockingServiceRead(request, state, serviceJson, request.restText())
+        .answer(waits.nanos(wait(request)));
   }
 
-  private static Duration wait(ApiCall call) {
-    String wait = call.query().first("wait");
+  private static Duration wait(ApiRequest request) {
+    String wait = request.query().first("wait");
     try {
       return wait.isEmpty() ? Duration.ZERO : GoDuration.parse(wait);
     } catch (IllegalArgumentException e) {
-      throw ApiCall.badRequest("Invalid wait time");
+      throw ApiRequest.badRequest("Invalid wait time");
     }
   }
 
-  private void register(ApiCall call) {
-    ServiceDefinition definition = DefinitionBodyReader.service(call);
-    call.caller()
+  private void register(ApiRequest request) {
+    ServiceDefinition definition = DefinitionBodyReader.service(request);
+    request
+        .caller()
         .audit()
         .concerns(() ->
             Stream.of(
@@ -118,23 +120,23 @@ public final class ServiceRoutes {
                 .flatMap(names -> names)
                 .toList());
 
-    Optional<String> replace = call.query().value("replace-existing-checks");
+    Optional<String> replace = request.query().value("replace-existing-checks");
     boolean replaces =
         replace.isPresent()
             && (replace.get().isEmpty()
                 || GoNumberParser.bool("replace-existing-checks", replace.get()));
     changes.apply(
-        call,
+        request,
         () -> permissions.toRegister(definition),
         () -> registrations.register(definition, Origin.REMOTE, replaces));
   }
 
-  private void deregister(ApiCall call) {
-    String id = call.restText();
+  private void deregister(ApiRequest request) {
+    String id = request.restText();
     if (id.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "ServiceID missing");
     }
-    changes.apply(call, () -> toDeregister(id), () -> registrations.deregisterService(id));
+    changes.apply(request, () -> toDeregister(id), () -> registrations.deregisterService(id));
   }
 
   private Permission toDeregister(String id) {
@@ -146,22 +148,22 @@ public final class ServiceRoutes {
     return permissions.toDeregisterService(id);
   }
 
-  private void maintainService(ApiCall call) {
-    String id = call.restText();
+  private void maintainService(ApiRequest request) {
+    String id = request.restText();
     if (id.isEmpty()) {
-      throw ApiCall.badRequest("Missing service ID");
+      throw ApiRequest.badRequest("Missing service ID");
     }
-    boolean enable = RegisterRoutes.enable(call);
-    String reason = call.query().first("reason");
+    boolean enable = RegisterRoutes.enable(request);
+    String reason = request.query().first("reason");
     changes.apply(
-        call,
+        request,
         () -> permissions.toChangeService(id),
-        () -> registrations.maintainService(id, enable, reason, call.token()));
+        () -> registrations.maintainService(id, enable, reason, request.token()));
   }
 
-  private void maintainNode(ApiCall call) {
-    boolean enable = RegisterRoutes.enable(call);
-    String reason = call.query().first("reason");
-    changes.apply(call, () -> registrations.maintainNode(enable, reason, call.token()));
+  private void maintainNode(ApiRequest request) {
+    boolean enable = RegisterRoutes.enable(request);
+    String reason = request.query().first("reason");
+    changes.apply(request, () -> registrations.maintainNode(enable, reason, request.token()));
   }
 }

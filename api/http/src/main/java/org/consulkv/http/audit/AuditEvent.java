@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 
@@ -83,7 +83,7 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
   }
 
   /// Describes the request of a call.
-  static ObjectNode requestOf(ApiCall call) {
+  static ObjectNode requestOf(ApiRequest call) {
     ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
@@ -114,7 +114,7 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
 
   /// The path after that of the route. Legacy endpoints have a secret there. Where an accessor
   /// belongs, users send secrets by mistake, so only the first group of the UUID is kept.
-  private static String withoutSecrets(ApiCall call) {
+  private static String withoutSecrets(ApiRequest call) {
     String rest = call.restText();
     return switch (call.route().path()) {
       case "/v1/acl/info/", "/v1/acl/clone/", "/v1/acl/destroy/" -> HIDDEN;

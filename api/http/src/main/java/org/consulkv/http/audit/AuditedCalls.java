@@ -19,16 +19,16 @@ public record AuditedCalls(AuditLog log, Authenticator access) implements CallAu
 
   @Override
   public <T extends @Nullable Object> CompletableFuture<T> record(
-      CallAudit.Call call, Function<AuditTrail, CompletableFuture<T>> action) {
+      CallAudit.Call request, Function<AuditTrail, CompletableFuture<T>> action) {
     Instant arrived = log.now();
     return access
-        .accessorOf(call.token())
+        .accessorOf(request.token())
         .thenCompose(accessor -> {
           var event =
               new AuditEvent(
-                  log.nextId(), AuditEvent.CALL, arrived, accessor, AuditEvent.requestOf(call));
+                  log.nextId(), AuditEvent.CALL, arrived, accessor, AuditEvent.requestOf(request));
           var trail = new Trail();
-          trail.concerns(call.resources());
+          trail.concerns(request.resources());
           return log.append(event.start(trail.resources), false)
               .thenAccept(AuditedExchange::requireStored)
               .thenCompose(_ -> action.apply(trail))

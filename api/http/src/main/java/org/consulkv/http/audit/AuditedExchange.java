@@ -15,7 +15,7 @@ import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: as [Exchange]; the fields are thread-safe because any thread may send.
 public final class AuditedExchange implements Exchange, AuditTrail {
   private final Exchange delegate;
-  private final ApiCall call;
+  private final ApiRequest request;
   private final AuditLog log;
   private final Instant arrived;
   private final AtomicBoolean completed = new AtomicBoolean();
@@ -39,9 +39,9 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   private volatile List<String> resources = List.of();
   private volatile boolean denied;
 
-  public AuditedExchange(Exchange delegate, ApiCall call, AuditLog log) {
+  public AuditedExchange(Exchange delegate, ApiRequest request, AuditLog log) {
     this.delegate = delegate;
-    this.call = call;
+    this.request = request;
     this.log = log;
     arrived = log.now();
   }
@@ -51,7 +51,7 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   /// @return completes when the request may be executed, or fails with an [ApiException]
   public CompletableFuture<Void> start() {
     CompletableFuture<Void> recorded = recordStart();
-    return (call.isWrite() || log.includesReads()) && !AuditEvent.hasRoomFor(call.query())
+    return (request.isWrite() || log.includesReads()) && !AuditEvent.hasRoomFor(request.query())
         ? CompletableFuture.failedFuture(
             new ApiException(
                 ErrorKind.BAD_REQUEST, "request refused: the query is too long for the audit log"))
@@ -59,7 +59,7 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   }
 
   private CompletableFuture<Void> recordStart() {
-    if (!call.isWrite() && !log.includesReads()) {
+    if (!request.isWrite() && !log.includesReads()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<AuditEvent> queued = new CompletableFuture<>();
@@ -101,14 +101,14 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   }
 
   private CompletableFuture<AuditEvent> event() {
-    ObjectNode request = AuditEvent.requestOf(call);
+    ObjectNode details = AuditEvent.requestOf(request);
     // A token that is revoked during a blocking query can no longer be looked up.
     CompletableFuture<String> known =
-        call.isAuthenticated()
-            ? CompletableFuture.completedFuture(call.caller().accessor())
-            : call.api().access().accessorOf(call.effectiveToken());
+        request.isAuthenticated()
+            ? CompletableFuture.completedFuture(request.caller().accessor())
+            : request.api().access().accessorOf(request.effectiveToken());
     return known.thenApply(
-        accessor -> new AuditEvent(log.nextId(), AuditEvent.HTTP, arrived, accessor, request));
+        accessor -> new AuditEvent(log.nextId(), AuditEvent.HTTP, arrived, accessor, details));
   }
 
   private void complete(Response reply) {

@@ -3,7 +3,7 @@ package org.consulkv.http.catalog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.WanAddresses;
 import org.consulkv.server.format.filter.Filter;
@@ -16,8 +16,8 @@ public final class CatalogParameters {
   private CatalogParameters() {}
 
   /// @throws org.consulkv.server.engine.error.ApiException if the filter is malformed
-  static <T> ListOptions<T> list(ApiCall call, Selectors<T> selectors) {
-    QueryString query = call.query();
+  static <T> ListOptions<T> list(ApiRequest request, Selectors<T> selectors) {
+    QueryString query = request.query();
     if (query.isEmpty()) {
       return new ListOptions<>(Map.of(), Filter.parse("", selectors), "");
     }
@@ -25,7 +25,7 @@ public final class CatalogParameters {
     return new ListOptions<>(
         nodeMeta(query),
         Filter.parse(query.first("filter"), selectors),
-        near.equals(THIS_AGENT) ? call.nodeName() : near);
+        near.equals(THIS_AGENT) ? request.nodeName() : near);
   }
 
   /// The key-value pairs of `?node-meta=key:value`, all of which must match.
@@ -40,17 +40,18 @@ public final class CatalogParameters {
   }
 
   /// The translation of addresses for the client of this request.
-  public static WanAddresses addresses(ApiCall call) {
-    return new WanAddresses(call.settings().translatesFor(), call.api().config().datacenter());
+  public static WanAddresses addresses(ApiRequest request) {
+    return new WanAddresses(
+        request.settings().translatesFor(), request.api().config().datacenter());
   }
 
   /// The name at the end of the path.
   ///
   /// @param what completes the error `Missing …`
-  public static String required(ApiCall call, String what) {
-    String rest = call.restText();
+  public static String required(ApiRequest request, String what) {
+    String rest = request.restText();
     if (rest.isEmpty()) {
-      throw ApiCall.badRequest("Missing " + what);
+      throw ApiRequest.badRequest("Missing " + what);
     }
     return rest;
   }

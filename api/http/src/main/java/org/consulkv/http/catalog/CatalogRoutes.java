@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -83,35 +83,37 @@ public final class CatalogRoutes {
     Route service =
         routes
             .at("/v1/catalog/service/")
-            .onBlockingGet(Guard.FILTERED, call -> instances(call, false));
+            .onBlockingGet(Guard.FILTERED, request -> instances(request, false));
     List.of(
             routes.at("/v1/catalog/nodes").onBlockingGet(Guard.FILTERED, this::nodes),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             service.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
-            routes.at("/v1/catalog/node/").onBlockingGet(Guard.FILTERED, call -> node(call, NODE)),
+            routes
+                .at("/v1/catalog/node/")
+                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE)),
             routes
                 .at("/v1/catalog/connect/")
-                .onBlockingGet(Guard.FILTERED, call -> instances(call, true))
+                .onBlockingGet(Guard.FILTERED, request -> instances(request, true))
                 .with(Route.Trait.CACHED_AND_REFRESHED),
             routes
                 .at("/v1/catalog/gateway-services/")
                 .onBlockingGet(Guard.byOperation("service:read"), this::gatewayServices),
             routes
                 .at("/v1/catalog/node-services/")
-                .onBlockingGet(Guard.FILTERED, call -> node(call, NODE_LIST)))
+                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE_LIST)))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }
 
   /// Lists the datacenters. Every server knows them and the request cannot block, so `cached` is
   /// the only option of reads that has an effect.
-  private void datacenters(ApiCall call) {
-    ReadOptions options = reading.cached(call, ReadOptions.of(call), call.route().path());
-    call.follow(
+  private void datacenters(ApiRequest request) {
+    ReadOptions options = reading.cached(request, ReadOptions.of(request), request.route().path());
+    request.follow(
         datacenters.get(),
         all ->
-            call.json(
-                reading.cacheHeaders(call.reply(200), options),
+            request.json(
+                reading.cacheHeaders(request.reply(200), options),
                 json -> {
                   json.writeStartArray();
                   for (DatacenterCoordinates one : all) {
@@ -121,51 +123,56 @@ public final class CatalogRoutes {
                 }));
   }
 
-  private void nodes(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    var read = new CatalogReads.Nodes(list(call, CatalogSelectors.NODE), addresses(call));
-    reading.answer(call, options, read, NODES);
+  private void nodes(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    var read = new CatalogReads.Nodes(list(request, CatalogSelectors.NODE), addresses(request));
+    reading.answer(request, options, read, NODES);
   }
 
-  private void services(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    Map<String, String> meta = CatalogParameters.nodeMeta(call.query());
-    String filter = call.query().first("filter");
+  private void services(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    Map<String, String> meta = CatalogParameters.nodeMeta(request.query());
+    String filter = request.query().first("filter");
     CatalogRead<Map<String, SortedSet<String>>> read =
         meta.isEmpty() && filter.isEmpty()
             ? new CatalogReads.Services()
             : new CatalogReads.SelectedServices(
                 meta, Filter.parse(filter, CatalogSelectors.INSTANCE));
-    reading.answer(call, reading.cached(call, options, read), read, SERVICES);
+    reading.answer(request, reading.cached(request, options, read), read, SERVICES);
   }
 
-  private void instances(ApiCall call, boolean connect) {
-    ReadOptions options = reading.options(call);
-    String name = required(call, "service name");
-    List<String> tags = call.query().all("tag");
+  private void instances(ApiRequest request, boolean connect) {
+    ReadOptions options = reading.options(request);
+    String name = required(request, "service name");
+    List<String> tags = request.query().all("tag");
     var read =
         new CatalogReads.Instances(
-            name, connect, tags, list(call, CatalogSelectors.INSTANCE), addresses(call));
+            name, connect, tags, list(request, CatalogSelectors.INSTANCE), addresses(request));
     if (!connect) {
       counters.count(name, tags);
     }
-    reading.answer(call, reading.cached(call, options, read), read, INSTANCES);
+    reading.answer(request, reading.cached(request, options, read), read, INSTANCES);
     if (!connect
-        && !call.api().operations().read(call.caller(), new CatalogReads.Exists(name)).value()) {
+        && !request
+            .api()
+            .operations()
+            .read(request.caller(), new CatalogReads.Exists(name))
+            .value()) {
       counters.countNotFound(name);
     }
   }
 
-  private void node(ApiCall call, ResponseFormat<Optional<NodeServices>> format) {
-    ReadOptions options = reading.options(call);
-    String name = required(call, "node name");
-    var filter = Filter.parse(call.query().first("filter"), CatalogSelectors.SERVICE);
-    reading.answer(call, options, new CatalogReads.OneNode(name, filter, addresses(call)), format);
+  private void node(ApiRequest request, ResponseFormat<Optional<NodeServices>> format) {
+    ReadOptions options = reading.options(request);
+    String name = required(request, "node name");
+    var filter = Filter.parse(request.query().first("filter"), CatalogSelectors.SERVICE);
+    reading.answer(
+        request, options, new CatalogReads.OneNode(name, filter, addresses(request)), format);
   }
 
-  private void gatewayServices(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    var read = new CatalogReads.GatewayServices(required(call, "gateway name"));
-    reading.answer(call, options, read, GATEWAY_SERVICES);
+  private void gatewayServices(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    var read = new CatalogReads.GatewayServices(required(request, "gateway name"));
+    reading.answer(request, options, read, GATEWAY_SERVICES);
   }
 }

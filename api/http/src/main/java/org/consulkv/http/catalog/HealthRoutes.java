@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
@@ -94,15 +94,15 @@ public final class HealthRoutes {
     List.of(
             routes
                 .at("/v1/health/service/")
-                .onBlockingGet(Guard.FILTERED, call -> health(call, Target.DIRECT)),
+                .onBlockingGet(Guard.FILTERED, request -> health(request, Target.DIRECT)),
             routes
                 .at("/v1/health/connect/")
                 .onBlockingGet(
-                    Guard.byOperation("service:read"), call -> health(call, Target.CONNECT)),
+                    Guard.byOperation("service:read"), request -> health(request, Target.CONNECT)),
             routes
                 .at("/v1/health/ingress/")
                 .onBlockingGet(
-                    Guard.byOperation("service:read"), call -> health(call, Target.INGRESS)))
+                    Guard.byOperation("service:read"), request -> health(request, Target.INGRESS)))
         .forEach(route ->
             route.with(
                 Route.Trait.REPORTS_CONSISTENCY,
@@ -110,62 +110,67 @@ public final class HealthRoutes {
                 Route.Trait.CACHED_AND_REFRESHED));
   }
 
-  private void nodeChecks(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    checks(call, options, new HealthReads.CheckSelection.OnNode(required(call, "node name")));
+  private void nodeChecks(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    checks(request, options, new HealthReads.CheckSelection.OnNode(required(request, "node name")));
   }
 
-  private void serviceChecks(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    checks(call, options, new HealthReads.CheckSelection.OfService(required(call, "service name")));
+  private void serviceChecks(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    checks(
+        request,
+        options,
+        new HealthReads.CheckSelection.OfService(required(request, "service name")));
   }
 
-  private void checksInState(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    String state = required(call, "check state");
+  private void checksInState(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    String state = required(request, "check state");
     Optional<String> only = state.equals("any") ? Optional.empty() : Optional.of(state);
-    checks(call, options, new HealthReads.CheckSelection.InState(only));
+    checks(request, options, new HealthReads.CheckSelection.InState(only));
   }
 
-  private void checks(ApiCall call, ReadOptions options, HealthReads.CheckSelection selection) {
-    if (call.query().has("details")) {
-      ListOptions<DetailedCheck> list = list(call, DetailedCheck.SELECTORS);
+  private void checks(
+      ApiRequest request, ReadOptions options, HealthReads.CheckSelection selection) {
+    if (request.query().has("details")) {
+      ListOptions<DetailedCheck> list = list(request, DetailedCheck.SELECTORS);
       var plain = new HealthReads.Checks(selection, list.unfiltered(CatalogSelectors.CHECK));
       reading.answer(
-          call, options, new HealthDetails.Checks(plain, list.filter()), DETAILED_CHECKS);
+          request, options, new HealthDetails.Checks(plain, list.filter()), DETAILED_CHECKS);
       return;
     }
-    var read = new HealthReads.Checks(selection, list(call, CatalogSelectors.CHECK));
-    reading.answer(call, options, read, CHECKS);
+    var read = new HealthReads.Checks(selection, list(request, CatalogSelectors.CHECK));
+    reading.answer(request, options, read, CHECKS);
   }
 
-  private void health(ApiCall call, Target target) {
-    ReadOptions options = reading.options(call);
-    String name = required(call, "service name");
-    Optional<Boolean> passing = passingOnly(call);
+  private void health(ApiRequest request, Target target) {
+    ReadOptions options = reading.options(request);
+    String name = required(request, "service name");
+    Optional<Boolean> passing = passingOnly(request);
     if (passing.isEmpty()) {
-      reading.answer(call, ReadOptions.PLAIN, new CatalogReads.Exists(name), BAD_REQUEST);
+      reading.answer(request, ReadOptions.PLAIN, new CatalogReads.Exists(name), BAD_REQUEST);
       return;
     }
     ListOptions<DetailedHealth> detailed =
-        call.query().has("details") ? list(call, DetailedHealth.SELECTORS) : null;
+        request.query().has("details") ? list(request, DetailedHealth.SELECTORS) : null;
     var read =
         new HealthReads.Instances(
             name,
             target,
             passing.get(),
-            call.query().all("tag"),
+            request.query().all("tag"),
             detailed == null
-                ? list(call, CatalogSelectors.HEALTH)
+                ? list(request, CatalogSelectors.HEALTH)
                 : detailed.unfiltered(CatalogSelectors.HEALTH),
-            addresses(call));
+            addresses(request));
     if (detailed != null) {
       var details = new HealthDetails.Instances(read, detailed.filter());
-      reading.answer(call, reading.cached(call, options, details), details, DETAILED_INSTANCES);
+      reading.answer(
+          request, reading.cached(request, options, details), details, DETAILED_INSTANCES);
       return;
     }
-    ReadOptions cached = reading.cached(call, options, read);
-    reading.answer(call, streams(cached, read) ? cached.streaming() : cached, read, INSTANCES);
+    ReadOptions cached = reading.cached(request, options, read);
+    reading.answer(request, streams(cached, read) ? cached.streaming() : cached, read, INSTANCES);
   }
 
   /// Whether Consul would use its streaming backend: for blocking and cached queries, unless they
@@ -179,8 +184,8 @@ public final class HealthRoutes {
   }
 
   /// The value of `?passing`; true if it has no value, and empty if it is malformed.
-  private static Optional<Boolean> passingOnly(ApiCall call) {
-    Optional<String> passing = call.query().value("passing");
+  private static Optional<Boolean> passingOnly(ApiRequest request) {
+    Optional<String> passing = request.query().value("passing");
     try {
       return Optional.of(
           passing.isPresent()

@@ -2,7 +2,7 @@ package org.consulkv.http.catalog;
 
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
@@ -41,47 +41,47 @@ public final class RegisterRoutes {
   }
 
   /// The parameter `enable` of the endpoints for maintenance mode.
-  public static boolean enable(ApiCall call) {
-    Optional<String> enable = call.query().value("enable");
+  public static boolean enable(ApiRequest request) {
+    Optional<String> enable = request.query().value("enable");
     if (enable.isEmpty()) {
-      throw ApiCall.badRequest("Missing value for enable");
+      throw ApiRequest.badRequest("Missing value for enable");
     }
     try {
       return GoNumberParser.bool("enable", enable.get());
     } catch (ApiException e) {
-      throw ApiCall.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
+      throw ApiRequest.badRequest("Invalid value for enable: " + Quoting.go(enable.get()));
     }
   }
 
-  private void maintain(ApiCall call) {
-    Optional<String> service = call.query().value("service");
+  private void maintain(ApiRequest request) {
+    Optional<String> service = request.query().value("service");
     if (service.filter(String::isEmpty).isPresent()) {
-      throw ApiCall.badRequest("Missing service ID"); // must not take the whole node out
+      throw ApiRequest.badRequest("Missing service ID"); // must not take the whole node out
     }
     var change =
         new Maintenance.Switch(
-            call.restText(),
+            request.restText(),
             service.orElse(""),
-            enable(call),
-            call.query().first("reason"),
+            enable(request),
+            request.query().first("reason"),
             agents);
-    call.run(change, _ -> call.json(json -> json.writeBoolean(true)));
+    request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }
 
-  private void register(ApiCall call) {
-    write(call, bytes -> RegisterBody.register(bytes, datacenter));
+  private void register(ApiRequest request) {
+    write(request, bytes -> RegisterBody.register(bytes, datacenter));
   }
 
-  private void deregister(ApiCall call) {
-    write(call, RegisterBody::deregister);
+  private void deregister(ApiRequest request) {
+    write(request, RegisterBody::deregister);
   }
 
   private <C extends CatalogCommand> void write(
-      ApiCall call, ApiCall.BodyReader<RegisterBody<C>> reader) {
-    RegisterBody<C> body = call.decode(reader);
+      ApiRequest request, ApiRequest.BodyReader<RegisterBody<C>> reader) {
+    RegisterBody<C> body = request.decode(reader);
     var change = new CatalogWrites.Change(body.command(), false);
-    call.caller().audit().concerns(change::resources); // also if it is forwarded
+    request.caller().audit().concerns(change::resources); // also if it is forwarded
     routing.require(body.datacenter());
-    call.run(change, _ -> call.json(json -> json.writeBoolean(true)));
+    request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }
 }

@@ -6,7 +6,7 @@ import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
@@ -45,13 +45,13 @@ public final class ConfigRoutes {
         .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete));
   }
 
-  private void put(ApiCall call) {
-    Fields body = call.decode("Bad request: Request decoding failed: ", ConfigJson::read);
-    OptionalLong expectedIndex = expectedIndex(call.query().first("cas"));
-    routing.require(call);
-    call.run(
+  private void put(ApiRequest request) {
+    Fields body = request.decode("Bad request: Request decoding failed: ", ConfigJson::read);
+    OptionalLong expectedIndex = expectedIndex(request.query().first("cas"));
+    routing.require(request);
+    request.run(
         new ConfigOperations.Put(ConfigEntries.parse(body), expectedIndex),
-        written -> call.json(json -> json.writeBoolean(written)));
+        written -> request.json(json -> json.writeBoolean(written)));
   }
 
   private static OptionalLong expectedIndex(String cas) {
@@ -60,44 +60,44 @@ public final class ConfigRoutes {
         : OptionalLong.of(GoNumberParser.unsigned("cas", cas));
   }
 
-  private void get(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    String path = call.restText();
+  private void get(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    String path = request.restText();
     int slash = path.indexOf('/');
     String kind = slash < 0 ? path : path.substring(0, slash);
 
     String name = slash < 0 ? "" : path.substring(slash + 1);
     if (name.isEmpty()) {
-      var filter = Filter.parse(call.query().first("filter"), ConfigSelectors.of(kind));
-      reading.answer(call, options, new ConfigOperations.OfKind(kind, filter), LIST);
+      var filter = Filter.parse(request.query().first("filter"), ConfigSelectors.of(kind));
+      reading.answer(request, options, new ConfigOperations.OfKind(kind, filter), LIST);
     } else {
       String missing = "Config entry not found for \"" + kind + "\" / \"" + name + "\"";
       reading.answer(
-          call,
+          request,
           options,
           new ConfigOperations.Get(kind, name),
           new NotFoundFormat<>(ENTRY, missing));
     }
   }
 
-  private void delete(ApiCall call) {
-    String path = call.restText();
+  private void delete(ApiRequest request) {
+    String path = request.restText();
     int slash = path.indexOf('/');
     if (slash <= 0 || slash == path.length() - 1) {
       throw new ApiException(ErrorKind.NOT_FOUND, "Must provide both a kind and name to delete");
     }
     var delete = new ConfigOperations.Delete(path.substring(0, slash), path.substring(slash + 1));
-    OptionalLong expectedIndex = expectedIndex(call.query().first("cas"));
+    OptionalLong expectedIndex = expectedIndex(request.query().first("cas"));
     if (expectedIndex.isEmpty()) {
-      call.run(delete, _ -> call.json(json -> ConfigJson.write(json, Fields.NONE)));
+      request.run(delete, _ -> request.json(json -> ConfigJson.write(json, Fields.NONE)));
       return;
     }
     // Consul 1.10 answers `{}` whatever the index is. Later clients take anything but `true` as a
     // refusal.
-    call.run(
+    request.run(
         new ConfigOperations.CompareAndDelete(delete, expectedIndex.getAsLong()),
         deleted ->
-            call.json(json ->
+            request.json(json ->
                 ConfigJson.write(json, deleted ? new ConfigValue.Flag(true) : Fields.NONE)));
   }
 }

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.http.route.ApiCall;
 import org.consulkv.http.route.ApiConfig;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -46,62 +46,62 @@ public final class AuthorizeRoutes {
         .at("/v1/agent/connect/authorize")
         .on(
             "POST",
-            Guard.on(Resource.SERVICE, Access.WRITE, call -> field(call, "Target")),
+            Guard.on(Resource.SERVICE, Access.WRITE, request -> field(request, "Target")),
             guarded(this::authorize))
         .answeredBy(Route.Scope.SERVER)
         .with(Route.Trait.CACHED_AND_REFRESHED);
   }
 
-  private void check(ApiCall call) {
-    String source = ConnectRequests.source(call);
-    String destination = ConnectRequests.destination(call);
-    String type = call.query().value("source-type").orElse("consul");
+  private void check(ApiRequest request) {
+    String source = ConnectRequests.source(request);
+    String destination = ConnectRequests.destination(request);
+    String type = request.query().value("source-type").orElse("consul");
     ConnectRequests.require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
-    var check = new IntentionReads.Check(source, destination, byDefault(call));
-    authorizeEarly(call, check);
+    var check = new IntentionReads.Check(source, destination, byDefault(request));
+    authorizeEarly(request, check);
     reading.afterBarrier(
-        call,
-        reading.options(call),
+        request,
+        reading.options(request),
         () -> {
-          boolean allowed = call.api().operations().read(call.caller(), check).value();
-          call.json(json -> ALLOWED.write(json, allowed));
+          boolean allowed = request.api().operations().read(request.caller(), check).value();
+          request.json(json -> ALLOWED.write(json, allowed));
         });
   }
 
-  private void authorize(ApiCall call) {
-    String target = field(call, "Target");
+  private void authorize(ApiRequest request) {
+    String target = field(request, "Target");
     if (target.isEmpty()) {
-      throw ApiCall.badRequest("Bad request: Target service must be specified");
+      throw ApiRequest.badRequest("Bad request: Target service must be specified");
     }
-    String source = service(field(call, "ClientCertURI"));
-    var authorize = new IntentionReads.Authorize(source, target, byDefault(call));
-    authorizeEarly(call, authorize);
+    String source = service(field(request, "ClientCertURI"));
+    var authorize = new IntentionReads.Authorize(source, target, byDefault(request));
+    authorizeEarly(request, authorize);
     reading.afterBarrier(
-        call,
-        reading.alwaysCached(call, target),
+        request,
+        reading.alwaysCached(request, target),
         options -> {
-          Decision decision = call.api().operations().read(call.caller(), authorize).value();
-          call.json(
-              reading.cacheHeaders(call.reply(200), options),
+          Decision decision = request.api().operations().read(request.caller(), authorize).value();
+          request.json(
+              reading.cacheHeaders(request.reply(200), options),
               json -> Decision.JSON.write(json, decision));
         });
   }
 
   /// Denies before the barrier, so that the request is repeated with a refreshed token.
-  private static void authorizeEarly(ApiCall call, Read<?> read) {
-    var _ = call.api().operations().prepare(call.caller(), read);
+  private static void authorizeEarly(ApiRequest request, Read<?> read) {
+    var _ = request.api().operations().prepare(request.caller(), read);
   }
 
   /// Whether connections without an intention are allowed.
-  public static boolean allowsByDefault(ApiCall call) {
-    return byDefault(call).allowed();
+  public static boolean allowsByDefault(ApiRequest request) {
+    return byDefault(request).allowed();
   }
 
-  private static Decision byDefault(ApiCall call) {
-    ApiConfig config = call.api().config();
+  private static Decision byDefault(ApiRequest request) {
+    ApiConfig config = request.api().config();
     return Decision.byDefault(
         config.connect().defaultIntentionPolicy(),
-        call.api().access().isEnabled(),
+        request.api().access().isEnabled(),
         config.defaultAclPolicy());
   }
 
@@ -112,7 +112,7 @@ public final class AuthorizeRoutes {
       URI uri = new URI(id);
       Matcher path = SERVICE_PATH.matcher(uri.isOpaque() ? "" : uri.getPath());
       if (!"spiffe".equals(uri.getScheme()) || !path.matches()) {
-        throw ApiCall.badRequest(problem);
+        throw ApiRequest.badRequest(problem);
       }
       return path.group(1);
     } catch (URISyntaxException e) {
@@ -120,8 +120,8 @@ public final class AuthorizeRoutes {
     }
   }
 
-  private static String field(ApiCall call, String name) {
-    return call.decode(
+  private static String field(ApiRequest request, String name) {
+    return request.decode(
         ConnectRequests.UNDECODABLE, bytes -> JsonObject.of(JsonReader.read(bytes)).text(name));
   }
 }

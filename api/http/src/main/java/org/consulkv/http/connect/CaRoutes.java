@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -48,40 +48,41 @@ public final class CaRoutes {
   }
 
   /// Runs the step when the authority exists, or forwards the request to the leader to create it.
-  static void whenCreated(ApiCall call, Runnable step) {
-    if (call.api()
+  static void whenCreated(ApiRequest request, Runnable step) {
+    if (request
+        .api()
         .operations()
-        .read(call.caller(), new CaOperations.Stored())
+        .read(request.caller(), new CaOperations.Stored())
         .value()
         .isPresent()) {
       step.run();
-    } else if (!call.api().routing().forwardsToLeader(call)) {
-      call.run(new CaOperations.GetOrCreate(), _ -> step.run());
+    } else if (!request.api().routing().forwardsToLeader(request)) {
+      request.run(new CaOperations.GetOrCreate(), _ -> step.run());
     }
   }
 
-  private void configuration(ApiCall call) {
-    ReadOptions options = reading.options(call);
+  private void configuration(ApiRequest request) {
+    ReadOptions options = reading.options(request);
     whenCreated(
-        call,
-        () -> reading.answer(call, options, new CaOperations.GetConfiguration(), CONFIGURATION));
+        request,
+        () -> reading.answer(request, options, new CaOperations.GetConfiguration(), CONFIGURATION));
   }
 
-  private void configure(ApiCall call) {
-    var wanted = call.decode(ConnectRequests.UNDECODABLE, CaJson.CONFIGURATION::read);
-    call.run(new CaOperations.Configure(wanted), _ -> call.ok());
+  private void configure(ApiRequest request) {
+    var wanted = request.decode(ConnectRequests.UNDECODABLE, CaJson.CONFIGURATION::read);
+    request.run(new CaOperations.Configure(wanted), _ -> request.ok());
   }
 
-  private void roots(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    ResponseFormat<ServiceCa> format = wantsPem(call) ? new PemFormat() : ROOTS;
-    whenCreated(call, () -> reading.answer(call, options, new CaOperations.Roots(), format));
+  private void roots(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    ResponseFormat<ServiceCa> format = wantsPem(request) ? new PemFormat() : ROOTS;
+    whenCreated(request, () -> reading.answer(request, options, new CaOperations.Roots(), format));
   }
 
-  private static boolean wantsPem(ApiCall call) {
-    String value = call.query().first("pem");
+  private static boolean wantsPem(ApiRequest request) {
+    String value = request.query().first("pem");
     try {
-      return value.isEmpty() ? call.query().has("pem") : GoNumberParser.bool("pem", value);
+      return value.isEmpty() ? request.query().has("pem") : GoNumberParser.bool("pem", value);
     } catch (ApiException e) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "The 'pem' query parameter must be a boolean value", e);

@@ -1,7 +1,7 @@
 package org.consulkv.http.connect;
 
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.engine.error.ApiException;
@@ -16,30 +16,30 @@ final class ConnectRequests {
   private ConnectRequests() {}
 
   /// @throws ApiException if `connect.enabled` is false
-  static void requireEnabled(ApiCall call) {
-    require(call.api().config().connect().enabled(), ServiceIdentities.DISABLED);
+  static void requireEnabled(ApiRequest request) {
+    require(request.api().config().connect().enabled(), ServiceIdentities.DISABLED);
   }
 
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.
   static Route.Endpoint guarded(Route.Endpoint endpoint) {
-    return call -> {
-      call.api().routing().require(call);
-      requireEnabled(call);
-      endpoint.answer(call);
+    return request -> {
+      request.api().routing().require(request);
+      requireEnabled(request);
+      endpoint.answer(request);
     };
   }
 
-  static String source(ApiCall call) {
-    return service("source", "Source", parameter(call, "source"));
+  static String source(ApiRequest request) {
+    return service("source", "Source", parameter(request, "source"));
   }
 
-  static String destination(ApiCall call) {
-    return service("destination", "Destination", parameter(call, "destination"));
+  static String destination(ApiRequest request) {
+    return service("destination", "Destination", parameter(request, "destination"));
   }
 
-  static String parameter(ApiCall call, String name) {
-    require(call.query().has(name), "required query parameter '" + name + "' not set");
-    return call.query().first(name);
+  static String parameter(ApiRequest request, String name) {
+    require(request.query().has(name), "required query parameter '" + name + "' not set");
+    return request.query().first(name);
   }
 
   /// Returns the name in `name` or `default/name`.

@@ -5,7 +5,7 @@ import static org.consulkv.http.connect.ConnectRequests.guarded;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -35,8 +35,8 @@ public final class DiscoveryChainRoutes {
     Guard read = Guard.on(Resource.SERVICE, Access.READ);
     routes
         .at("/v1/discovery-chain/")
-        .onBlockingGet(read, guarded(call -> answer(call, ChainOverrides.NONE)))
-        .on("POST", read, guarded(call -> answer(call, ChainOverrides.parse(call.body()))))
+        .onBlockingGet(read, guarded(request -> answer(request, ChainOverrides.NONE)))
+        .on("POST", read, guarded(request -> answer(request, ChainOverrides.parse(request.body()))))
         .answeredBy(Route.Scope.SERVER)
         .with(
             Route.Trait.ERRORS_CARRY_META,
@@ -44,17 +44,17 @@ public final class DiscoveryChainRoutes {
             Route.Trait.CACHED_AND_REFRESHED);
   }
 
-  private void answer(ApiCall call, ChainOverrides overrides) {
-    if (call.restText().isEmpty()) {
-      throw ApiCall.badRequest("Bad request: Missing chain name");
+  private void answer(ApiRequest request, ChainOverrides overrides) {
+    if (request.restText().isEmpty()) {
+      throw ApiRequest.badRequest("Bad request: Missing chain name");
     }
-    String own = call.api().config().datacenter();
-    String requested = call.query().first("compile-dc");
+    String own = request.api().config().datacenter();
+    String requested = request.query().first("compile-dc");
     var query =
         new ChainRead(
             new ChainCompiler.Request(
-                call.restText(), requested.isEmpty() ? own : requested, own, overrides));
-    ReadOptions options = reading.cached(call, reading.options(call), query);
-    CaRoutes.whenCreated(call, () -> reading.answer(call, options, query, FORMAT));
+                request.restText(), requested.isEmpty() ? own : requested, own, overrides));
+    ReadOptions options = reading.cached(request, reading.options(request), query);
+    CaRoutes.whenCreated(request, () -> reading.answer(request, options, query, FORMAT));
   }
 }

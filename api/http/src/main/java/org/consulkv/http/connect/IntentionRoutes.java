@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.consulkv.http.read.NotFoundFormat;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
@@ -65,7 +65,7 @@ public final class IntentionRoutes {
         .onBlockingGet(
             Guard.of(
                 "intention:read",
-                call -> IntentionReads.Matching.permission(matchedServices(call))),
+                request -> IntentionReads.Matching.permission(matchedServices(request))),
             guarded(this::match))
         .with(
             Route.Trait.ERRORS_CARRY_META,
@@ -73,24 +73,26 @@ public final class IntentionRoutes {
             Route.Trait.CACHED_AND_REFRESHED);
   }
 
-  private void list(ApiCall call) {
-    Filter<Intention> filter = Filter.parse(call.query().first("filter"), IntentionJson.SELECTORS);
-    reading.answer(call, new IntentionReads.All(filter), LIST);
+  private void list(ApiRequest request) {
+    Filter<Intention> filter =
+        Filter.parse(request.query().first("filter"), IntentionJson.SELECTORS);
+    reading.answer(request, new IntentionReads.All(filter), LIST);
   }
 
-  private void match(ApiCall call) {
-    String by = ConnectRequests.parameter(call, "by");
+  private void match(ApiRequest request) {
+    String by = ConnectRequests.parameter(request, "by");
     require(
         by.equals("source") || by.equals("destination"),
         "'by' parameter must be one of 'source' or 'destination'");
-    require(call.query().has("name"), "required query parameter 'name' not set");
-    var query = new IntentionReads.Matching(by.equals("source"), matchedServices(call));
-    reading.answer(call, reading.cached(call, reading.options(call), query), query, MATCHES);
+    require(request.query().has("name"), "required query parameter 'name' not set");
+    var query = new IntentionReads.Matching(by.equals("source"), matchedServices(request));
+    reading.answer(
+        request, reading.cached(request, reading.options(request), query), query, MATCHES);
   }
 
-  private static Map<String, String> matchedServices(ApiCall call) {
+  private static Map<String, String> matchedServices(ApiRequest request) {
     Map<String, String> services = new LinkedHashMap<>();
-    for (String name : call.query().all("name")) {
+    for (String name : request.query().all("name")) {
       services.put(name, ConnectRequests.service("name", "", name));
     }
     require(
@@ -99,42 +101,46 @@ public final class IntentionRoutes {
     return services;
   }
 
-  private void get(ApiCall call) {
-    reading.answer(call, new IntentionReads.Exact(source(call), destination(call)), ONE);
+  private void get(ApiRequest request) {
+    reading.answer(request, new IntentionReads.Exact(source(request), destination(request)), ONE);
   }
 
-  private void getById(ApiCall call) {
-    reading.answer(call, new IntentionReads.ById(call.restText()), ONE);
+  private void getById(ApiRequest request) {
+    reading.answer(request, new IntentionReads.ById(request.restText()), ONE);
   }
 
-  private void put(ApiCall call) {
+  private void put(ApiRequest request) {
     confirm(
-        call,
-        new IntentionWrites.Put(source(call), destination(call), IntentionBody.exact(call.body())));
+        request,
+        new IntentionWrites.Put(
+            source(request), destination(request), IntentionBody.exact(request.body())));
   }
 
-  private void delete(ApiCall call) {
-    confirm(call, new IntentionWrites.Delete(source(call), destination(call)));
+  private void delete(ApiRequest request) {
+    confirm(request, new IntentionWrites.Delete(source(request), destination(request)));
   }
 
-  private void create(ApiCall call) {
-    call.run(new IntentionWrites.Create(IntentionBody.legacy(call.body())), id -> sendId(call, id));
+  private void create(ApiRequest request) {
+    request.run(
+        new IntentionWrites.Create(IntentionBody.legacy(request.body())),
+        id -> sendId(request, id));
   }
 
-  private void update(ApiCall call) {
-    var update = new IntentionWrites.Update(call.restText(), IntentionBody.legacy(call.body()));
-    call.run(update, _ -> sendId(call, update.id()));
+  private void update(ApiRequest request) {
+    var update =
+        new IntentionWrites.Update(request.restText(), IntentionBody.legacy(request.body()));
+    request.run(update, _ -> sendId(request, update.id()));
   }
 
-  private void deleteById(ApiCall call) {
-    confirm(call, new IntentionWrites.DeleteById(call.restText()));
+  private void deleteById(ApiRequest request) {
+    confirm(request, new IntentionWrites.DeleteById(request.restText()));
   }
 
-  private static void sendId(ApiCall call, String id) {
-    call.json(json -> TEXT.inside("ID").write(json, id));
+  private static void sendId(ApiRequest request, String id) {
+    request.json(json -> TEXT.inside("ID").write(json, id));
   }
 
-  private static void confirm(ApiCall call, Action<Void> write) {
-    call.run(write, _ -> call.json(json -> json.writeBoolean(true)));
+  private static void confirm(ApiRequest request, Action<Void> write) {
+    request.run(write, _ -> request.json(json -> json.writeBoolean(true)));
   }
 }

@@ -12,7 +12,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
@@ -62,41 +62,44 @@ public final class LeafRoutes {
         .with(Route.Trait.REFUSES_NAMESPACES);
   }
 
-  private void get(ApiCall call) {
-    ConnectRequests.requireEnabled(call);
-    ReadOptions options = ReadOptions.of(call);
-    SpiffeIds.requireServiceName(call.restText());
-    String datacenter = call.query().first("dc");
-    if (!datacenter.isEmpty() && !datacenter.equals(call.api().config().datacenter())) {
-      throw ApiCall.badRequest(
+  private void get(ApiRequest request) {
+    ConnectRequests.requireEnabled(request);
+    ReadOptions options = ReadOptions.of(request);
+    SpiffeIds.requireServiceName(request.restText());
+    String datacenter = request.query().first("dc");
+    if (!datacenter.isEmpty() && !datacenter.equals(request.api().config().datacenter())) {
+      throw ApiRequest.badRequest(
           "Invalid dc: an agent issues certificates only for its own datacenter");
     }
-    Optional<Leaf> cached = leaves.cached(call.restText(), call.effectiveToken());
-    new LeafRead(call, cached, leaves.get(call.restText(), call.effectiveToken(), options.index()))
+    Optional<Leaf> cached = leaves.cached(request.restText(), request.effectiveToken());
+    new LeafRead(
+            request,
+            cached,
+            leaves.get(request.restText(), request.effectiveToken(), options.index()))
         .await(cached.isPresent() ? reading.waitNanos(options.maxWait()) : ISSUE_TIMEOUT.toNanos());
   }
 
   /// Threading: its connection's event loop.
   private final class LeafRead implements PendingResponse {
-    private final ApiCall call;
+    private final ApiRequest request;
     private final Optional<Leaf> cached;
     private final CompletableFuture<Leaf> next;
 
-    LeafRead(ApiCall call, Optional<Leaf> cached, CompletableFuture<Leaf> next) {
-      this.call = call;
+    LeafRead(ApiRequest request, Optional<Leaf> cached, CompletableFuture<Leaf> next) {
+      this.request = request;
       this.cached = cached;
       this.next = next;
     }
 
     void await(long waitNanos) {
       if (next.isDone()) {
-        call.follow(next, this::send);
+        request.follow(next, this::send);
         return;
       }
-      call.exchange().setPending(this);
+      request.exchange().setPending(this);
       Future<?> timer =
-          call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-      TokenWatch token = new TokenWatch(call, this::answerNow);
+          request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+      TokenWatch token = new TokenWatch(request, this::answerNow);
       if (isForChange()) {
         token.start();
       }
@@ -106,12 +109,12 @@ public final class LeafRoutes {
                 timer.cancel(false);
                 token.cancel();
                 if (failure == null) {
-                  call.authorizeAgain(() -> send(leaf), call::fail);
+                  request.authorizeAgain(() -> send(leaf), request::fail);
                 } else if (!next.isCancelled()) {
-                  call.authorizeAgain(() -> call.sendError(failure), call::fail);
+                  request.authorizeAgain(() -> request.sendError(failure), request::fail);
                 }
               },
-              call.exchange().loop());
+              request.exchange().loop());
     }
 
     @Override
@@ -127,7 +130,7 @@ public final class LeafRoutes {
     @Override
     public void answerNow() {
       leaves
-          .cached(call.restText(), call.effectiveToken())
+          .cached(request.restText(), request.effectiveToken())
           .ifPresentOrElse(
               next::complete,
               () ->
@@ -139,12 +142,12 @@ public final class LeafRoutes {
     }
 
     private void send(Leaf leaf) {
-      Response reply = call.reply(200).index(leaf.index()).headerLines(Headers.LEADER_IS_HERE);
-      call.json(
+      Response reply = request.reply(200).index(leaf.index()).headerLines(Headers.LEADER_IS_HERE);
+      request.json(
           cached.equals(Optional.of(leaf))
               ? reply.cache(new Response.CacheStatus(true, 0))
               : reply.cache(Response.CacheStatus.MISS),
-          json -> LEAF.write(json, new Issued(call.restText(), leaf)));
+          json -> LEAF.write(json, new Issued(request.restText(), leaf)));
     }
   }
 }

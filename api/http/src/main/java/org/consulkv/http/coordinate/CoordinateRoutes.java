@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
@@ -66,24 +66,25 @@ public final class CoordinateRoutes {
     routes.at("/v1/coordinate/update").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update);
   }
 
-  private void nodes(ApiCall call) {
-    reading.answer(call, new CoordinateOperations.All(call.query().first("segment")), LIST);
+  private void nodes(ApiRequest request) {
+    reading.answer(request, new CoordinateOperations.All(request.query().first("segment")), LIST);
   }
 
-  private void node(ApiCall call) {
-    String segment = call.query().first("segment");
-    reading.answer(call, new CoordinateOperations.OfNode(call.restText(), segment), ONE_NODE);
+  private void node(ApiRequest request) {
+    String segment = request.query().first("segment");
+    reading.answer(request, new CoordinateOperations.OfNode(request.restText(), segment), ONE_NODE);
   }
 
-  private void datacenters(ApiCall call) {
-    call.follow(datacenters.get(), all -> call.json(json -> DATACENTER.list().write(json, all)));
+  private void datacenters(ApiRequest request) {
+    request.follow(
+        datacenters.get(), all -> request.json(json -> DATACENTER.list().write(json, all)));
   }
 
-  private void update(ApiCall call) {
-    UpdateBody body = call.decode(UPDATE::read);
+  private void update(ApiRequest request) {
+    UpdateBody body = request.decode(UPDATE::read);
     var update = new CoordinateOperations.Update(body.coordinate(), false);
-    call.caller().audit().concerns(update::resources); // also if it is forwarded
+    request.caller().audit().concerns(update::resources); // also if it is forwarded
     routing.require(body.datacenter());
-    call.run(update, _ -> call.ok());
+    request.run(update, _ -> request.ok());
   }
 }

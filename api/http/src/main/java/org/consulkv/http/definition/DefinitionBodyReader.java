@@ -5,7 +5,7 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -16,38 +16,39 @@ public final class DefinitionBodyReader {
 
   /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
   ///   invalid
-  public static ServiceDefinition service(ApiCall call) {
+  public static ServiceDefinition service(ApiRequest request) {
     ServiceDefinition read =
-        call.decode(bytes -> ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(bytes))));
+        request.decode(
+            bytes -> ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(bytes))));
     refuse(read.fault());
-    return read.withDefaultToken(call.token());
+    return read.withDefaultToken(request.token());
   }
 
   /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
   ///   invalid
-  public static CheckDefinition check(ApiCall call) {
+  public static CheckDefinition check(ApiRequest request) {
     CheckDefinition read;
     boolean badStatus;
     try {
-      JsonObject fields = JsonObject.of(JsonReader.read(call.body()));
+      JsonObject fields = JsonObject.of(JsonReader.read(request.body()));
       read = CheckJson.REQUEST.read(fields);
       badStatus = CheckJson.hasInvalidStatus(fields);
     } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
+      throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
     }
     if (read.name().isEmpty()) {
-      throw ApiCall.badRequest("Missing check name");
+      throw ApiRequest.badRequest("Missing check name");
     }
     if (badStatus) {
-      throw ApiCall.badRequest("Bad check status");
+      throw ApiRequest.badRequest("Bad check status");
     }
     refuse(read.fault().map(fault -> "Invalid check: " + fault));
-    return read.withDefaultId().withDefaultToken(call.token());
+    return read.withDefaultId().withDefaultToken(request.token());
   }
 
   private static void refuse(Optional<String> fault) {
     if (fault.isPresent()) {
-      throw ApiCall.badRequest(fault.get());
+      throw ApiRequest.badRequest(fault.get());
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.server.engine.error.ApiException;
@@ -36,31 +36,37 @@ public final class DiagnosticsRoutes {
     routes.at("/v1/agent/debug/recording").on("GET", Guard.OPERATOR_READ, this::record);
   }
 
-  private void threads(ApiCall call) {
-    requireEnabled(call);
-    respond(call, dumping, Response.PLAIN_TEXT, JvmDiagnostics::threads);
+  private void threads(ApiRequest request) {
+    requireEnabled(request);
+    respond(request, dumping, Response.PLAIN_TEXT, JvmDiagnostics::threads);
   }
 
-  private void record(ApiCall call) {
-    requireEnabled(call);
+  private void record(ApiRequest request) {
+    requireEnabled(request);
     String text =
-        call.query().value("seconds").orElseThrow(() -> ApiCall.badRequest("Missing seconds"));
+        request
+            .query()
+            .value("seconds")
+            .orElseThrow(() -> ApiRequest.badRequest("Missing seconds"));
     int seconds = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
     if (seconds < 1 || seconds > MAX_SECONDS) {
-      throw ApiCall.badRequest("seconds must be a number from 1 to " + MAX_SECONDS);
+      throw ApiRequest.badRequest("seconds must be a number from 1 to " + MAX_SECONDS);
     }
     var end = new CompletableFuture<Boolean>();
-    call.exchange().setPending(new EarlyEnd(end));
+    request.exchange().setPending(new EarlyEnd(end));
     Runnable started =
         () -> {
           var _ = end.completeOnTimeout(true, seconds, TimeUnit.SECONDS);
         };
     respond(
-        call, recording, "application/octet-stream", () -> JvmDiagnostics.recording(started, end));
+        request,
+        recording,
+        "application/octet-stream",
+        () -> JvmDiagnostics.recording(started, end));
   }
 
-  private void requireEnabled(ApiCall call) {
-    if (!enableDebug.getAsBoolean() && !call.api().access().isEnabled()) {
+  private void requireEnabled(ApiRequest request) {
+    if (!enableDebug.getAsBoolean() && !request.api().access().isEnabled()) {
       throw new ApiException(
           ErrorKind.FORBIDDEN, "Without access control, diagnostics need enable_debug = true");
     }
@@ -70,14 +76,15 @@ public final class DiagnosticsRoutes {
     byte[] take() throws IOException;
   }
 
-  private void respond(ApiCall call, Semaphore turn, String contentType, Source source) {
+  private void respond(ApiRequest request, Semaphore turn, String contentType, Source source) {
     if (!turn.tryAcquire()) {
       throw new ApiException(ErrorKind.CONFLICT, "Another request of this kind is in progress");
     }
-    call.follow(
+    request.follow(
         CompletableFuture.supplyAsync(() -> take(source), mayBlock)
             .whenComplete((_, _) -> turn.release()),
-        body -> call.send(call.reply(200).header(Response.CONTENT_TYPE, contentType).body(body)));
+        body ->
+            request.send(request.reply(200).header(Response.CONTENT_TYPE, contentType).body(body)));
   }
 
   private static byte[] take(Source source) {

@@ -3,7 +3,7 @@ package org.consulkv.http.diagnostics;
 import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
 import java.util.List;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -113,12 +113,12 @@ public record VitalsRoutes(Vitals vitals) {
         .answeredBy(Route.Scope.AGENT);
   }
 
-  private void faults(ApiCall call) {
-    call.follow(vitals.faults(), faults -> respond(call, faults));
+  private void faults(ApiRequest request) {
+    request.follow(vitals.faults(), faults -> respond(request, faults));
   }
 
-  private void respond(ApiCall call, List<String> faults) {
-    call.json(json -> {
+  private void respond(ApiRequest request, List<String> faults) {
+    request.json(json -> {
       json.writeStartObject();
       json.writeBooleanField("StoresTokens", vitals.storesTokens());
       json.writeFieldName("Faults");
@@ -127,13 +127,13 @@ public record VitalsRoutes(Vitals vitals) {
     });
   }
 
-  private void agent(ApiCall call) {
-    call.follow(vitals.ofAgent(), own -> call.json(json -> AGENT.write(json, own)));
+  private void agent(ApiRequest request) {
+    request.follow(vitals.ofAgent(), own -> request.json(json -> AGENT.write(json, own)));
   }
 
-  private void servers(ApiCall call) {
-    call.follow(
-        vitals.ofServers(call.effectiveToken()),
-        servers -> call.json(json -> SERVER.list().write(json, servers)));
+  private void servers(ApiRequest request) {
+    request.follow(
+        vitals.ofServers(request.effectiveToken()),
+        servers -> request.json(json -> SERVER.list().write(json, servers)));
   }
 }

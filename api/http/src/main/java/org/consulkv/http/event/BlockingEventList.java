@@ -3,7 +3,7 @@ package org.consulkv.http.event;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.TokenWatch;
 import org.consulkv.node.event.UserEvents;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: its connection's event loop; only [#run] is called by the thread that delivers an
 /// event.
 final class BlockingEventList implements PendingResponse, Runnable {
-  private final ApiCall call;
+  private final ApiRequest request;
   private final UserEvents events;
   private final String name;
   private final long index;
@@ -22,9 +22,9 @@ final class BlockingEventList implements PendingResponse, Runnable {
   private boolean ended;
 
   /// @param index the index that the client knows
-  BlockingEventList(ApiCall call, UserEvents events, String name, long index) {
-    this.call = call;
-    token = new TokenWatch(call, this::answerNow);
+  BlockingEventList(ApiRequest request, UserEvents events, String name, long index) {
+    this.request = request;
+    token = new TokenWatch(request, this::answerNow);
     this.events = events;
     this.name = name;
     this.index = index;
@@ -32,15 +32,15 @@ final class BlockingEventList implements PendingResponse, Runnable {
 
   void start(long waitNanos) {
     events.addListener(this);
-    call.exchange().setPending(this);
-    timer = call.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
+    request.exchange().setPending(this);
+    timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
     token.start();
     answerIfChanged(); // an event may have arrived in the meantime
   }
 
   @Override
   public void run() {
-    call.exchange().loop().execute(this::answerIfChanged);
+    request.exchange().loop().execute(this::answerIfChanged);
   }
 
   private void answerIfChanged() {
@@ -52,7 +52,7 @@ final class BlockingEventList implements PendingResponse, Runnable {
   @Override
   public void answerNow() {
     if (end()) {
-      call.authorizeAgain(() -> EventRoutes.send(call, events.list(name)), call::fail);
+      request.authorizeAgain(() -> EventRoutes.send(request, events.list(name)), request::fail);
     }
   }
 

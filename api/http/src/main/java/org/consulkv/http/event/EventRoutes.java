@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route.Scope;
@@ -62,39 +62,41 @@ public final class EventRoutes {
         .answeredBy(Scope.DATACENTER);
   }
 
-  private void fire(ApiCall call) {
-    String name = call.restText();
+  private void fire(ApiRequest request) {
+    String name = request.restText();
     if (name.isEmpty()) {
-      throw ApiCall.badRequest("Missing name");
+      throw ApiRequest.badRequest("Missing name");
     }
-    routing.require(call);
+    routing.require(request);
     CompletableFuture<UserEvent> fired =
         events.fire(
             name,
-            Bytes.owning(call.rawBody()),
-            call.query().first("node"),
-            call.query().first("service"),
-            call.query().first("tag"));
-    call.follow(fired, event -> call.json(json -> EVENT.write(json, event)));
+            Bytes.owning(request.rawBody()),
+            request.query().first("node"),
+            request.query().first("service"),
+            request.query().first("tag"));
+    request.follow(fired, event -> request.json(json -> EVENT.write(json, event)));
   }
 
   /// Lists the events. The index of the list identifies its last event but does not grow, so a
   /// blocking query waits while it is equal to the requested index.
-  private void list(ApiCall call) {
-    ReadOptions options = ReadOptions.of(call);
-    String name = call.query().first("name");
-    String requested = call.query().first("index");
+  private void list(ApiRequest request) {
+    ReadOptions options = ReadOptions.of(request);
+    String name = request.query().first("name");
+    String requested = request.query().first("index");
     long index = requested.isEmpty() ? 0 : GoNumberParser.unsigned("index", requested);
     List<UserEvent> list = events.list(name);
     if (index != 0 && UserEvents.index(list) == index) {
-      new BlockingEventList(call, events, name, index).start(reading.waitNanos(options.maxWait()));
+      new BlockingEventList(request, events, name, index)
+          .start(reading.waitNanos(options.maxWait()));
     } else {
-      send(call, list);
+      send(request, list);
     }
   }
 
-  static void send(ApiCall call, List<UserEvent> all) {
-    List<UserEvent> list = call.caller().readable(READABLE, all);
-    call.json(call.reply(200).index(UserEvents.index(all)), json -> EVENT.list().write(json, list));
+  static void send(ApiRequest request, List<UserEvent> all) {
+    List<UserEvent> list = request.caller().readable(READABLE, all);
+    request.json(
+        request.reply(200).index(UserEvents.index(all)), json -> EVENT.list().write(json, list));
   }
 }

@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.CacheControl;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.node.acl.Authenticator;
@@ -82,49 +82,49 @@ final class CachingForwarder {
   }
 
   /// Whether the client accepts a cached response, and the route allows it.
-  boolean handles(ApiCall call) {
-    if (call.query().isEmpty()
-        || !call.query().has("cached")
-        || call.origin().isPresent()
-        || !call.methodName().equals("GET")
-        || !(watches(call) || call.route().has(Route.Trait.CACHED))
-        || !call.api().config().http().useCache()) {
+  boolean handles(ApiRequest request) {
+    if (request.query().isEmpty()
+        || !request.query().has("cached")
+        || request.origin().isPresent()
+        || !request.methodName().equals("GET")
+        || !(watches(request) || request.route().has(Route.Trait.CACHED))
+        || !request.api().config().http().useCache()) {
       return false;
     }
     try {
-      ReadOptions _ = ReadOptions.of(call.query());
-      CacheControl _ = control(call);
+      ReadOptions _ = ReadOptions.of(request.query());
+      CacheControl _ = control(request);
       return true;
     } catch (ApiException e) {
       return false; // the other agent returns the error
     }
   }
 
-  private static boolean watches(ApiCall call) {
-    return call.route().has(Route.Trait.CACHED_AND_REFRESHED);
+  private static boolean watches(ApiRequest request) {
+    return request.route().has(Route.Trait.CACHED_AND_REFRESHED);
   }
 
-  private static CacheControl control(ApiCall call) {
-    return CacheControl.of(call.header("Cache-Control"));
+  private static CacheControl control(ApiRequest request) {
+    return CacheControl.of(request.header("Cache-Control"));
   }
 
   /// Returns the cached response, or sends the request if there is none that is recent enough.
   ///
   /// @param sender sends a request to the agents that may answer it
   CompletableFuture<CachedResponse<ForwardedResponse>> forward(
-      ApiCall call, Function<RoutedCall, CompletableFuture<Bytes>> sender) {
-    ReadOptions options = ReadOptions.of(call.query());
-    boolean watches = watches(call);
-    RequestOrigin origin = RequestOrigin.of(call, false);
+      ApiRequest request, Function<RoutedCall, CompletableFuture<Bytes>> sender) {
+    ReadOptions options = ReadOptions.of(request.query());
+    boolean watches = watches(request);
+    RequestOrigin origin = RequestOrigin.of(request, false);
     CacheEntryKey key =
         watches
             ? new CacheEntryKey(
-                ForwardedRequest.withoutWaiting(call.target()),
-                ForwardedHeaders.identity(call),
+                ForwardedRequest.withoutWaiting(request.target()),
+                ForwardedHeaders.identity(request),
                 origin.anonymous())
             : new CacheEntryKey(
-                ForwardedRequest.withoutWaiting(call.target()),
-                ForwardedHeaders.identityAndAddress(call),
+                ForwardedRequest.withoutWaiting(request.target()),
+                ForwardedHeaders.identityAndAddress(request),
                 origin);
     Fetcher fetch = index -> sender.apply(routedCall(key, index));
     return watches
@@ -133,13 +133,13 @@ final class CachingForwarder {
             fetch,
             options.index(),
             Duration.ofNanos(timeouts.waits().nanos(options.maxWait())))
-        : cache.fresh(key, fetch, freshness(call));
+        : cache.fresh(key, fetch, freshness(request));
   }
 
   /// With access control, cached answers are not used longer than cached permissions.
-  private static Freshness freshness(ApiCall call) {
-    CacheControl control = control(call);
-    Authenticator access = call.api().access();
+  private static Freshness freshness(ApiRequest request) {
+    CacheControl control = control(request);
+    Authenticator access = request.api().access();
     if (!access.isEnabled() && !control.mustRevalidate() && control.maxAge().isEmpty()) {
       return Freshness.ANY_AGE;
     }
@@ -157,11 +157,11 @@ final class CachingForwarder {
         index == 0
             ? key.target()
             : key.target() + "&index=" + index + "&wait=" + wait.toMillis() + "ms";
-    ForwardedRequest request =
+    ForwardedRequest forwarded =
         new ForwardedRequest("GET", target, key.headers(), Bytes.EMPTY, 0, key.origin(), false);
     Duration most = index == 0 ? timeouts.ofWrites() : timeouts.ofWait(wait);
     return new RoutedCall(
-        ApiCalls.API.name(), ApiCalls.API.encodeRequest(request), true, most, router.nanos());
+        ApiCalls.API.name(), ApiCalls.API.encodeRequest(forwarded), true, most, router.nanos());
   }
 
   private static FetchResult<ForwardedResponse> fetched(Bytes encoded) {
@@ -181,24 +181,24 @@ final class CachingForwarder {
   /// Sends a response from the cache, unless the token has expired or `acl.down_policy` forbids it.
   /// A server has just authorized a miss, and [#freshness] has limited the age of responses that
   /// are not watched.
-  static void relay(ApiCall call, CachedResponse<ForwardedResponse> kept) {
+  static void relay(ApiRequest request, CachedResponse<ForwardedResponse> kept) {
     // Also for a miss, so that the agent learns the time of expiry while servers answer.
-    boolean expired = call.api().access().hasExpired(call.effectiveToken());
+    boolean expired = request.api().access().hasExpired(request.effectiveToken());
     if (expired && kept.hit()) {
-      call.sendError(new ApiException(ErrorKind.FORBIDDEN, AclResolver.NOT_FOUND));
+      request.sendError(new ApiException(ErrorKind.FORBIDDEN, AclResolver.NOT_FOUND));
       return;
     }
-    if (!kept.hit() || !watches(call)) {
-      call.send(reply(kept));
+    if (!kept.hit() || !watches(request)) {
+      request.send(reply(kept));
       return;
     }
-    call.follow(
-        call.api().access().permitsCached(call.effectiveToken(), kept.age()),
+    request.follow(
+        request.api().access().permitsCached(request.effectiveToken(), kept.age()),
         permitted -> {
           if (permitted) {
-            call.send(reply(kept));
+            request.send(reply(kept));
           } else {
-            call.sendError(
+            request.sendError(
                 new ApiException(
                     ErrorKind.FORBIDDEN,
                     Denial.PHRASE

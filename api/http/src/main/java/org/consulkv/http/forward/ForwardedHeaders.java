@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 
@@ -33,26 +33,28 @@ final class ForwardedHeaders {
   private ForwardedHeaders() {}
 
   /// All headers to forward; names and values alternate.
-  static List<String> of(ApiCall call) {
-    return of(call, NAMES);
+  static List<String> of(ApiRequest request) {
+    return of(request, NAMES);
   }
 
   /// The headers that determine the caller's permissions; names and values alternate.
-  static List<String> identity(ApiCall call) {
-    return of(call, IDENTITY);
+  static List<String> identity(ApiRequest request) {
+    return of(request, IDENTITY);
   }
 
   /// The headers that determine the caller's permissions and address; names and values alternate.
-  static List<String> identityAndAddress(ApiCall call) {
-    return of(call, IDENTITY_AND_ADDRESS);
+  static List<String> identityAndAddress(ApiRequest request) {
+    return of(request, IDENTITY_AND_ADDRESS);
   }
 
   /// If the caller sent no token, the default token of this agent is forwarded.
-  private static List<String> of(ApiCall call, List<String> names) {
+  private static List<String> of(ApiRequest request, List<String> names) {
     List<String> found = new ArrayList<>(2);
     for (String name : names) {
       String value =
-          name.equals(TOKEN) && call.token().isEmpty() ? call.effectiveToken() : call.header(name);
+          name.equals(TOKEN) && request.token().isEmpty()
+              ? request.effectiveToken()
+              : request.header(name);
       if (!value.isEmpty()) {
         found.add(name);
         found.add(value);

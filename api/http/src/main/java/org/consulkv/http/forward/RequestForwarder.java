@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.CacheConfig;
 import org.consulkv.http.listener.PendingResponse;
-import org.consulkv.http.route.ApiCall;
 import org.consulkv.http.route.ApiErrors;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Forwarder;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
@@ -70,78 +70,82 @@ public final class RequestForwarder implements Forwarder {
   }
 
   @Override
-  public void toLeader(ApiCall call) {
-    sendToLeader(call, false);
+  public void toLeader(ApiRequest request) {
+    sendToLeader(request, false);
   }
 
   @Override
-  public void preferLeader(ApiCall call) {
-    sendToLeader(call, true);
+  public void preferLeader(ApiRequest request) {
+    sendToLeader(request, true);
   }
 
-  private void sendToLeader(ApiCall call, boolean mayAnswerHere) {
-    if (call.exchange().returnForRetry() || refuseLoop(call)) {
+  private void sendToLeader(ApiRequest request, boolean mayAnswerHere) {
+    if (request.exchange().returnForRetry() || refuseLoop(request)) {
       return;
     }
-    if (streams(call)) {
-      streams.send(call, new Destination.Leader(), request(call, true));
+    if (streams(request)) {
+      streams.send(request, new Destination.Leader(), request(request, true));
       return;
     }
-    RoutedCall routed = routedCall(call, true);
+    RoutedCall routed = routedCall(request, true);
     CompletableFuture<Optional<Bytes>> answer =
         router.toLeader(mayAnswerHere ? routed.withoutWaiting() : routed);
-    cancelOnDisconnect(call, answer);
+    cancelOnDisconnect(request, answer);
     var _ =
         answer.whenComplete((found, failure) -> {
           if (answer.isCancelled()) {
             return; // the client has disconnected
           }
           if (failure == null && found.isPresent()) {
-            relayWhenApplied(call, new Destination.Leader(), found.get());
+            relayWhenApplied(request, new Destination.Leader(), found.get());
           } else if (failure != null && ApiErrors.asApi(failure).kind() != ErrorKind.NO_LEADER) {
-            call.sendError(failure);
+            request.sendError(failure);
           } else if (failure == null || mayAnswerHere) {
-            call.exchange().loop().execute(call::answerHere);
+            request.exchange().loop().execute(request::answerHere);
           } else {
-            OperationExecutor operations = call.api().operations();
-            call.sendError(
-                isLocalRead(call) && !operations.hasValidState() ? operations.refusal() : failure);
+            OperationExecutor operations = request.api().operations();
+            request.sendError(
+                isLocalRead(request) && !operations.hasValidState()
+                    ? operations.refusal()
+                    : failure);
           }
         });
   }
 
   /// Whether a healthy follower would answer the request itself.
-  private static boolean isLocalRead(ApiCall call) {
-    return call.scope() == Route.Scope.SERVER;
+  private static boolean isLocalRead(ApiRequest request) {
+    return request.scope() == Route.Scope.SERVER;
   }
 
   @Override
-  public void toServer(ApiCall call) {
-    toAnyServer(call, router.anyServer(), router::toServer);
+  public void toServer(ApiRequest request) {
+    toAnyServer(request, router.anyServer(), router::toServer);
   }
 
   @Override
-  public void toDatacenter(ApiCall call, String datacenter) {
-    if (!refuseLoop(call)) {
+  public void toDatacenter(ApiRequest request, String datacenter) {
+    if (!refuseLoop(request)) {
       toAnyServer(
-          call,
+          request,
           new Destination.Datacenter(datacenter),
           routedCall -> router.toDatacenter(datacenter, routedCall));
     }
   }
 
   private void toAnyServer(
-      ApiCall call,
+      ApiRequest request,
       Destination destination,
       Function<RoutedCall, CompletableFuture<Bytes>> sender) {
-    if (streams(call)) {
-      streams.send(call, destination, request(call, false));
+    if (streams(request)) {
+      streams.send(request, destination, request(request, false));
       return;
     }
     Runnable uncached =
-        () -> relayed(call, sender.apply(routedCall(call, false)), relayFrom(destination), null);
-    if (caching.handles(call) && !isForeignToken(call)) {
-      relayed(call, caching.forward(call, sender), CachingForwarder::relay, uncached);
+        () ->
+            relayed(
+                request, sender.apply(routedCall(request, false)), relayFrom(destination), null);
+    if (caching.handles(request) && !isForeignToken(request)) {
+      relayed(request, caching.forward(request, sender), CachingForwarder::relay, uncached);
     } else {
       uncached.run();
     }
@@ -149,93 +153,96 @@ public final class RequestForwarder implements Forwarder {
 
   /// Whether this server cannot confirm the token. It may be a local one of the other datacenter,
   /// so that one decides each time.
-  private boolean isForeignToken(ApiCall call) {
-    return server && call.api().access().hasExpired(call.effectiveToken());
+  private boolean isForeignToken(ApiRequest request) {
+    return server && request.api().access().hasExpired(request.effectiveToken());
   }
 
   @Override
-  public boolean retry(ApiCall call) {
+  public boolean retry(ApiRequest request) {
     return server
-        && !streams(call)
+        && !streams(request)
         && router.hold(
-            call.startNanos(), () -> call.exchange().loop().execute(() -> toLeader(call)));
+            request.startNanos(), () -> request.exchange().loop().execute(() -> toLeader(request)));
   }
 
   /// Refuses a request that was forwarded too often: agents that disagree about the leader or a
   /// datacenter's name could forward it forever.
-  private static boolean refuseLoop(ApiCall call) {
-    if (call.origin().filter(origin -> !origin.mayBeForwarded()).isEmpty()) {
+  private static boolean refuseLoop(ApiRequest request) {
+    if (request.origin().filter(origin -> !origin.mayBeForwarded()).isEmpty()) {
       return false;
     }
-    call.sendError(new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often"));
+    request.sendError(new ApiException(ErrorKind.NO_LEADER, "the request was forwarded too often"));
     return true;
   }
 
-  private static boolean streams(ApiCall call) {
-    return call.route().has(Route.Trait.STREAMS_BODY);
+  private static boolean streams(ApiRequest request) {
+    return request.route().has(Route.Trait.STREAMS_BODY);
   }
 
-  private RoutedCall routedCall(ApiCall call, boolean onlyLeader) {
-    boolean read = call.methodName().equals("GET");
-    boolean immediate = read && !call.query().has("index");
+  private RoutedCall routedCall(ApiRequest request, boolean onlyLeader) {
+    boolean read = request.methodName().equals("GET");
+    boolean immediate = read && !request.query().has("index");
     return new RoutedCall(
         ApiCalls.API.name(),
-        ApiCalls.API.encodeRequest(request(call, onlyLeader)),
+        ApiCalls.API.encodeRequest(request(request, onlyLeader)),
         read,
-        read ? timeouts.of(call.query()) : timeouts.ofWrites(),
+        read ? timeouts.of(request.query()) : timeouts.ofWrites(),
         // A read may have been blocking on the previous leader for minutes.
-        onlyLeader && isLocalRead(call) ? router.nanos() : call.startNanos(),
+        onlyLeader && isLocalRead(request) ? router.nanos() : request.startNanos(),
         answer -> immediate || ForwardedResponse.decode(answer).status() >= 500);
   }
 
-  private static ForwardedRequest request(ApiCall call, boolean onlyLeader) {
-    boolean streams = streams(call);
+  private static ForwardedRequest request(ApiRequest request, boolean onlyLeader) {
+    boolean streams = streams(request);
     return new ForwardedRequest(
-        call.methodName(),
-        call.target(),
-        ForwardedHeaders.of(call),
-        streams ? Bytes.EMPTY : Bytes.owning(call.exchange().body()),
-        streams ? 0 : call.exchange().bodyLength(),
-        RequestOrigin.of(call, onlyLeader),
+        request.methodName(),
+        request.target(),
+        ForwardedHeaders.of(request),
+        streams ? Bytes.EMPTY : Bytes.owning(request.exchange().body()),
+        streams ? 0 : request.exchange().bodyLength(),
+        RequestOrigin.of(request, onlyLeader),
         true);
   }
 
   /// Sends a response of another agent to the client.
   private interface Relay<T> {
-    void send(ApiCall call, T answer);
+    void send(ApiRequest request, T answer);
   }
 
   /// @param uncached forwards the request again if its response is too long for the cache
   private static <T> void relayed(
-      ApiCall call, CompletableFuture<T> answer, Relay<T> relay, @Nullable Runnable uncached) {
-    cancelOnDisconnect(call, answer);
+      ApiRequest request,
+      CompletableFuture<T> answer,
+      Relay<T> relay,
+      @Nullable Runnable uncached) {
+    cancelOnDisconnect(request, answer);
     var _ =
         answer.whenComplete((found, failure) -> {
           if (answer.isCancelled()) {
             return; // the client has disconnected
           }
           if (failure != null && uncached != null && CachingForwarder.isTooLong(failure)) {
-            call.exchange().loop().execute(uncached);
+            request.exchange().loop().execute(uncached);
           } else if (failure != null) {
             CachingForwarder.refusal(failure)
-                .ifPresentOrElse(call::send, () -> call.sendError(failure));
+                .ifPresentOrElse(request::send, () -> request.sendError(failure));
           } else {
-            relay(call, found, relay);
+            relay(request, found, relay);
           }
         });
   }
 
   /// Relays the response to a write once this server has applied it.
-  private void relayWhenApplied(ApiCall call, Destination leader, Bytes answer) {
+  private void relayWhenApplied(ApiRequest request, Destination leader, Bytes answer) {
     ForwardedResponse response;
     try {
       response = ForwardedResponse.decode(answer);
     } catch (RuntimeException e) {
-      call.sendError(e);
+      request.sendError(e);
       return;
     }
-    Runnable relay = () -> relay(call, response, (_, _) -> relayFrom(leader, call, response));
-    if (call.methodName().equals("GET") || isLocalRead(call)) {
+    Runnable relay = () -> relay(request, response, (_, _) -> relayFrom(leader, request, response));
+    if (request.methodName().equals("GET") || isLocalRead(request)) {
       relay.run();
     } else {
       var _ = readYourWrites.reached(response.applied()).thenRun(relay);
@@ -243,42 +250,43 @@ public final class RequestForwarder implements Forwarder {
   }
 
   private Relay<Bytes> relayFrom(Destination destination) {
-    return (call, answer) -> relayFrom(destination, call, ForwardedResponse.decode(answer));
+    return (request, answer) -> relayFrom(destination, request, ForwardedResponse.decode(answer));
   }
 
   /// Relays the response. If it is too long for a message, the request is repeated as a stream,
   /// without blocking: the blocking query has already ended.
-  private void relayFrom(Destination destination, ApiCall call, ForwardedResponse response) {
+  private void relayFrom(Destination destination, ApiRequest request, ForwardedResponse response) {
     if (!response.isLong()) {
-      call.send(response.reply());
-    } else if (!call.exchange().returnForStreaming()) {
+      request.send(response.reply());
+    } else if (!request.exchange().returnForStreaming()) {
       streams.send(
-          call,
+          request,
           destination,
-          request(call, destination instanceof Destination.Leader).withoutWaiting());
+          request(request, destination instanceof Destination.Leader).withoutWaiting());
     }
   }
 
-  private static <T> void relay(ApiCall call, T answer, Relay<T> relay) {
+  private static <T> void relay(ApiRequest request, T answer, Relay<T> relay) {
     try {
-      relay.send(call, answer);
+      relay.send(request, answer);
     } catch (RuntimeException e) {
-      call.sendError(e);
+      request.sendError(e);
     }
   }
 
   /// Cancels a forwarded read if the client disconnects. Writes are not cancelled, because they may
   /// already have been executed.
-  private static void cancelOnDisconnect(ApiCall call, CompletableFuture<?> answer) {
-    if (!call.methodName().equals("GET") || answer.isDone()) {
+  private static void cancelOnDisconnect(ApiRequest request, CompletableFuture<?> answer) {
+    if (!request.methodName().equals("GET") || answer.isDone()) {
       return;
     }
-    call.exchange()
+    request
+        .exchange()
         .setPending(
             new PendingResponse() {
               @Override
               public boolean isForChange() {
-                return !call.query().first("index").isEmpty();
+                return !request.query().first("index").isEmpty();
               }
 
               @Override

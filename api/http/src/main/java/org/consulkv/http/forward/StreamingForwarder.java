@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.node.router.Router;
@@ -50,44 +50,48 @@ final class StreamingForwarder {
     this.mayBlock = mayBlock;
   }
 
-  void send(ApiCall call, Destination place, ForwardedRequest request) {
+  void send(ApiRequest request, Destination place, ForwardedRequest forwarded) {
     Bytes head =
-        LengthPrefixed.of(ApiCalls.API_STREAM.encodeRequest(request.withBody(Bytes.EMPTY)));
-    InputStream known = new ByteArrayInputStream(head.concat(request.body()).shared());
+        LengthPrefixed.of(ApiCalls.API_STREAM.encodeRequest(forwarded.withBody(Bytes.EMPTY)));
+    InputStream known = new ByteArrayInputStream(head.concat(forwarded.body()).shared());
     InputStream whole =
-        call.streamsBody() ? new SequenceInputStream(known, call.exchange().bodyStream()) : known;
-    call.follow(
-        permitsFor(call), permits -> mayBlock.execute(() -> relay(call, place, whole, permits)));
+        request.streamsBody()
+            ? new SequenceInputStream(known, request.exchange().bodyStream())
+            : known;
+    request.follow(
+        permitsFor(request),
+        permits -> mayBlock.execute(() -> relay(request, place, whole, permits)));
   }
 
-  private CompletableFuture<Semaphore> permitsFor(ApiCall call) {
-    if (!call.streamsBody()) {
+  private CompletableFuture<Semaphore> permitsFor(ApiRequest request) {
+    if (!request.streamsBody()) {
       return CompletableFuture.completedFuture(responses);
     }
     Semaphore uploads =
-        uploadsByRoute.computeIfAbsent(call.route().path(), _ -> new Semaphore(MAX_UPLOADS, true));
-    return RequestBudget.passesGuard(call)
+        uploadsByRoute.computeIfAbsent(
+            request.route().path(), _ -> new Semaphore(MAX_UPLOADS, true));
+    return RequestBudget.passesGuard(request)
         .thenApply(passes -> passes ? uploads : unverifiedUploads);
   }
 
   /// @param whole the request with its body; repeatable unless the body is streamed
-  private void relay(ApiCall call, Destination place, InputStream whole, Semaphore permits) {
+  private void relay(ApiRequest request, Destination place, InputStream whole, Semaphore permits) {
     try (whole) {
       StreamedResponse answer = new StreamedResponse(place, whole, permits);
       try {
-        call.send(answer.reply(call, place));
+        request.send(answer.reply(request, place));
       } catch (IOException | RuntimeException e) {
         answer.close();
         throw e;
       }
     } catch (IOException e) {
-      call.sendError(
+      request.sendError(
           new ApiException(
               ErrorKind.UNKNOWN_OUTCOME,
               "the connection failed before the response arrived: " + e.getMessage(),
               e));
     } catch (RuntimeException e) {
-      call.sendError(e);
+      request.sendError(e);
     }
   }
 
@@ -109,14 +113,14 @@ final class StreamingForwarder {
     }
 
     /// The response to the client, which closes this when it is released.
-    Response reply(ApiCall call, Destination place) throws IOException {
+    Response reply(ApiRequest request, Destination place) throws IOException {
       ForwardedResponse head = ForwardedResponse.decode(LengthPrefixed.read(in));
-      if (call.isWrite() && place instanceof Destination.Leader) {
+      if (request.isWrite() && place instanceof Destination.Leader) {
         readYourWrites.reached(head.applied()).join();
       }
-      if (!call.streamsBody() && head.status() == 200) {
-        Response reply = head.reply().reportsWrite(call.isWrite()).longBody(this);
-        return call.route().has(Route.Trait.STREAMS_BODY) ? reply.uncompressed() : reply;
+      if (!request.streamsBody() && head.status() == 200) {
+        Response reply = head.reply().reportsWrite(request.isWrite()).longBody(this);
+        return request.route().has(Route.Trait.STREAMS_BODY) ? reply.uncompressed() : reply;
       }
       byte[] message = in.readNBytes(MESSAGE_BYTES);
       close();

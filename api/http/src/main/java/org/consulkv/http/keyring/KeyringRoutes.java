@@ -8,7 +8,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT_MAP;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -60,35 +60,39 @@ public final class KeyringRoutes {
     routes
         .at("/v1/operator/keyring")
         .on("GET", READ, this::list)
-        .on("POST", WRITE, call -> change(call, KeyringAction.INSTALL))
-        .on("PUT", WRITE, call -> change(call, KeyringAction.USE))
-        .on("DELETE", WRITE, call -> change(call, KeyringAction.REMOVE))
+        .on("POST", WRITE, request -> change(request, KeyringAction.INSTALL))
+        .on("PUT", WRITE, request -> change(request, KeyringAction.USE))
+        .on("DELETE", WRITE, request -> change(request, KeyringAction.REMOVE))
         .answeredBy(Route.Scope.SERVER);
   }
 
-  private void list(ApiCall call) {
-    KeyringRequest request =
+  private void list(ApiRequest request) {
+    KeyringRequest body =
         new KeyringRequest(
-            KeyringAction.LIST, "", relays(call), isLocalOnly(call), call.effectiveToken());
-    run(call, request, reports -> call.json(json -> REPORT.list().write(json, reports)));
+            KeyringAction.LIST,
+            "",
+            relays(request),
+            isLocalOnly(request),
+            request.effectiveToken());
+    run(request, body, reports -> request.json(json -> REPORT.list().write(json, reports)));
   }
 
-  private void change(ApiCall call, KeyringAction action) {
-    String key = call.decode("Bad request: Request decode failed: ", KEY::read).key();
-    int relays = relays(call);
-    if (isLocalOnly(call)) {
-      throw ApiCall.badRequest(
+  private void change(ApiRequest request, KeyringAction action) {
+    String key = request.decode("Bad request: Request decode failed: ", KEY::read).key();
+    int relays = relays(request);
+    if (isLocalOnly(request)) {
+      throw ApiRequest.badRequest(
           "Bad request: Invalid use of local-only: local-only can only be set for list requests");
     }
     run(
-        call,
-        new KeyringRequest(action, key, relays, false, call.effectiveToken()),
-        _ -> call.ok());
+        request,
+        new KeyringRequest(action, key, relays, false, request.effectiveToken()),
+        _ -> request.ok());
   }
 
-  private void run(ApiCall call, KeyringRequest request, Consumer<List<KeyringReport>> then) {
-    call.follow(
-        keyrings.run(request),
+  private void run(ApiRequest request, KeyringRequest body, Consumer<List<KeyringReport>> then) {
+    request.follow(
+        keyrings.run(body),
         reports -> {
           List<String> errors = errors(reports);
           if (!errors.isEmpty()) {
@@ -98,8 +102,8 @@ public final class KeyringRoutes {
         });
   }
 
-  private static int relays(ApiCall call) {
-    String text = call.query().first("relay-factor");
+  private static int relays(ApiRequest request) {
+    String text = request.query().first("relay-factor");
     if (text.isEmpty()) {
       return 0;
     }
@@ -107,21 +111,21 @@ public final class KeyringRoutes {
     try {
       relays = GoNumberParser.integer("relay-factor", text);
     } catch (ApiException e) {
-      throw ApiCall.badRequest("Bad request: Error parsing relay factor: " + e.getMessage());
+      throw ApiRequest.badRequest("Bad request: Error parsing relay factor: " + e.getMessage());
     }
     if (relays < 0 || relays > KeyringRequest.MAX_RELAYS) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Bad request: Invalid relay-factor: Relay factor must be in range: [0, 5]");
     }
     return relays;
   }
 
-  private static boolean isLocalOnly(ApiCall call) {
-    String text = call.query().first("local-only");
+  private static boolean isLocalOnly(ApiRequest request) {
+    String text = request.query().first("local-only");
     try {
       return !text.isEmpty() && GoNumberParser.bool("local-only", text);
     } catch (ApiException e) {
-      throw ApiCall.badRequest("Bad request: Error parsing local-only: " + e.getMessage());
+      throw ApiRequest.badRequest("Bad request: Error parsing local-only: " + e.getMessage());
     }
   }
 

@@ -16,7 +16,7 @@ import org.consulkv.checks.ProbeTargets;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Denial;
@@ -76,8 +76,8 @@ public final class BindingReader {
   private BindingReader() {}
 
   /// Returns null if the request has none of the [#PARAMETERS].
-  static @Nullable Binding fromParameters(ApiCall call) {
-    QueryString query = call.query();
+  static @Nullable Binding fromParameters(ApiRequest request) {
+    QueryString query = request.query();
     if (query.isEmpty() || PARAMETERS.stream().noneMatch(query::has)) {
       return null;
     }
@@ -88,7 +88,7 @@ public final class BindingReader {
     List<CheckRef> checks = new ArrayList<>();
     for (String text : query.all("check")) {
       int slash = text.indexOf('/');
-      checks.add(named(call, text.substring(0, Math.max(slash, 0)), text.substring(slash + 1)));
+      checks.add(named(request, text.substring(0, Math.max(slash, 0)), text.substring(slash + 1)));
     }
     Duration deleteAfter =
         query.has("delete-after") ? duration(query, "delete-after") : Duration.ZERO;
@@ -97,28 +97,28 @@ public final class BindingReader {
       return binding(
           checks,
           own(
-              call,
+              request,
               fields.isEmpty() ? null : JsonObject.of(fields),
               query.has("probe-from") ? text(query, "probe-from") : ""),
           deleteAfter);
     } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Invalid check: " + e.getMessage());
+      throw ApiRequest.badRequest("Invalid check: " + e.getMessage());
     }
   }
 
   /// Reads an object with the fields `Checks`, `Check`, `ProbeFrom` and `DeleteAfter`.
-  public static Binding fromJson(ApiCall call, JsonObject fields) throws JsonDecodeException {
+  public static Binding fromJson(ApiRequest request, JsonObject fields) throws JsonDecodeException {
     fields.onlyKnows(List.of("Checks", "Check", "ProbeFrom", "DeleteAfter"));
     List<CheckRef> checks = new ArrayList<>();
     for (JsonObject check : fields.objects("Checks")) {
       check.onlyKnows(List.of("Node", "CheckID"));
-      checks.add(named(call, check.text("Node"), check.text("CheckID")));
+      checks.add(named(request, check.text("Node"), check.text("CheckID")));
     }
     Duration deleteAfter = fields.duration("DeleteAfter");
     JsonObject own = fields.object("Check");
     return binding(
         checks,
-        own(call, own, fields.text("ProbeFrom")),
+        own(request, own, fields.text("ProbeFrom")),
         deleteAfter == null || deleteAfter.isZero()
             ? Duration.ZERO
             : KvParameters.ttl("DeleteAfter", GoDuration.format(deleteAfter)));
@@ -127,31 +127,32 @@ public final class BindingReader {
   private static Binding binding(
       List<CheckRef> checks, @Nullable OwnCheck own, Duration deleteAfter) {
     if (checks.size() > Binding.MAX_CHECKS) {
-      throw ApiCall.badRequest("Invalid check: a key can name at most " + Binding.MAX_CHECKS);
+      throw ApiRequest.badRequest("Invalid check: a key can name at most " + Binding.MAX_CHECKS);
     }
     var binding = new Binding(checks.stream().distinct().toList(), own, deleteAfter);
     if (binding.isEmpty() && !deleteAfter.isZero()) {
-      throw ApiCall.badRequest("Invalid binding: a key without checks is never critical");
+      throw ApiRequest.badRequest("Invalid binding: a key without checks is never critical");
     }
     return binding;
   }
 
-  private static CheckRef named(ApiCall call, String node, String id) {
+  private static CheckRef named(ApiRequest request, String node, String id) {
     if (id.isEmpty()) {
-      throw ApiCall.badRequest("Invalid check: the ID is missing");
+      throw ApiRequest.badRequest("Invalid check: the ID is missing");
     }
-    return new CheckRef(node.isEmpty() ? agentNode(call) : node, id);
+    return new CheckRef(node.isEmpty() ? agentNode(request) : node, id);
   }
 
   /// @param probeFrom empty for the default
-  private static @Nullable OwnCheck own(ApiCall call, @Nullable JsonObject fields, String probeFrom)
+  private static @Nullable OwnCheck own(
+      ApiRequest request, @Nullable JsonObject fields, String probeFrom)
       throws JsonDecodeException {
     if (!List.of("", "agent", "servers").contains(probeFrom)) {
       throw KvParameters.invalid("probe-from", probeFrom, "agent or servers");
     }
     CheckDefinition definition = fields == null ? null : definition(fields);
     if (!probeFrom.isEmpty() && (definition == null || definition.type().equals("ttl"))) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Invalid probe-from: needs a check of the type " + Choices.list(PROBES));
     }
     if (definition == null) {
@@ -159,22 +160,22 @@ public final class BindingReader {
     }
     String target = definition.http() + definition.tcp() + definition.grpc();
     if (target.contains(ProbeTarget.VALUE) && !ProbeTarget.followsValue(target)) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Invalid check: {value} stands for HOST:PORT and for no other part of the target,"
               + " as in tcp={value} or http=http://{value}/ready");
     }
     if (!probeFrom.equals("servers")) {
-      return OwnChecks.of(agentNode(call), definition);
+      return OwnChecks.of(agentNode(request), definition);
     }
     if (ProbeTarget.isLocal(ProbeTarget.address(target))) {
-      throw ApiCall.badRequest("Invalid check: " + ProbeTarget.NOT_FROM_SERVERS);
+      throw ApiRequest.badRequest("Invalid check: " + ProbeTarget.NOT_FROM_SERVERS);
     }
     return OwnChecks.of(OwnCheck.SERVERS, definition);
   }
 
   private static CheckDefinition definition(JsonObject fields) throws JsonDecodeException {
     if (CheckJson.hasInvalidStatus(fields)) {
-      throw ApiCall.badRequest("Bad check status");
+      throw ApiRequest.badRequest("Bad check status");
     }
     CheckDefinition definition = CheckJson.REQUEST.read(fields);
     if (!definition.type().equals("ttl") && definition.interval().isZero()) {
@@ -186,22 +187,22 @@ public final class BindingReader {
       fault = ProbeTargets.fault(definition);
     }
     if (fault.isPresent()) {
-      throw ApiCall.badRequest("Invalid check: " + fault.get());
+      throw ApiRequest.badRequest("Invalid check: " + fault.get());
     }
     return definition;
   }
 
   /// In another datacenter, the agent's name would mean another node, or none.
-  private static String agentNode(ApiCall call) {
-    if (!call.agentDatacenter().equals(call.api().config().datacenter())) {
-      throw ApiCall.badRequest(
+  private static String agentNode(ApiRequest request) {
+    if (!request.agentDatacenter().equals(request.api().config().datacenter())) {
+      throw ApiRequest.badRequest(
           "Invalid check: a key of another datacenter can only name checks with their node");
     }
-    if (call.nodeName().isEmpty()) {
+    if (request.nodeName().isEmpty()) {
       throw new ApiException(
           ErrorKind.FORBIDDEN, Denial.PHRASE + ": the forwarding agent may not act for its node");
     }
-    return call.nodeName();
+    return request.nodeName();
   }
 
   private static ObjectNode ownFields(QueryString query) {
@@ -213,7 +214,7 @@ public final class BindingReader {
         continue;
       }
       if (option.types().stream().noneMatch(query::has)) {
-        throw ApiCall.badRequest(
+        throw ApiRequest.badRequest(
             "Invalid " + name + ": needs the parameter " + Choices.list(option.types()));
       }
       switch (option.kind()) {
@@ -229,7 +230,7 @@ public final class BindingReader {
   private static String text(QueryString query, String name) {
     String text = KvParameters.single(query, name);
     if (text.isEmpty()) {
-      throw ApiCall.badRequest("Invalid " + name + ": the value is missing");
+      throw ApiRequest.badRequest("Invalid " + name + ": the value is missing");
     }
     return text;
   }

@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.filter.Filter;
@@ -76,11 +76,11 @@ public final class KvParameters {
                 .orElseThrow(
                     () -> invalid("cursor", text, "the X-Consul-Next-Cursor of the same list"));
     if (cursor != null && (cursor.index() != 0) != query.has("at")) {
-      throw ApiCall.badRequest("Invalid cursor: use at for all pages or for none");
+      throw ApiRequest.badRequest("Invalid cursor: use at for all pages or for none");
     }
     Filter<FilteredEntry> filter = FilteredEntry.parse(single(query, "filter"));
     if (query.has("at") && FilteredEntry.usesHealth(filter)) {
-      throw ApiCall.badRequest("Invalid filter: the history has no health; remove Health or at");
+      throw ApiRequest.badRequest("Invalid filter: the history has no health; remove Health or at");
     }
     return new KvListOptions(
         prefix,
@@ -103,7 +103,7 @@ public final class KvParameters {
       found += query.has(name) ? 1 : 0;
     }
     if (found > 1) {
-      throw ApiCall.badRequest("Conflicting flags: " + query.canonical());
+      throw ApiRequest.badRequest("Conflicting flags: " + query.canonical());
     }
   }
 
@@ -170,12 +170,13 @@ public final class KvParameters {
   /// The value of a parameter that must not be repeated; empty if it is missing.
   static String single(QueryString query, String name) {
     if (query.all(name).size() > 1) {
-      throw ApiCall.badRequest("Invalid " + name + ": given more than once");
+      throw ApiRequest.badRequest("Invalid " + name + ": given more than once");
     }
     return query.first(name);
   }
 
   static ApiException invalid(String name, String text, String expected) {
-    return ApiCall.badRequest("Invalid " + name + " " + Quoting.go(text) + ": must be " + expected);
+    return ApiRequest.badRequest(
+        "Invalid " + name + " " + Quoting.go(text) + ": must be " + expected);
   }
 }

@@ -8,7 +8,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
@@ -43,16 +43,16 @@ public final class KvRoutes {
   private static final Guard ROLLBACK =
       Guard.of(
           "key:write",
-          call -> KvPermissions.write(new Key(call.rest()), call.query().has("recurse")));
+          request -> KvPermissions.write(new Key(request.rest()), request.query().has("recurse")));
 
   private static final Guard PREVIEW =
       Guard.of(
           "key:read",
-          call -> KvPermissions.read(new Key(call.rest()), call.query().has("recurse")));
+          request -> KvPermissions.read(new Key(request.rest()), request.query().has("recurse")));
 
   /// Denies a request before its body is parsed. The operation authorizes the checks.
   private static final Guard BIND =
-      Guard.of("key:write", call -> KvPermissions.write(new Key(call.rest()), false));
+      Guard.of("key:write", request -> KvPermissions.write(new Key(request.rest()), false));
 
   private final ReadHandler reading;
   private final Clock clock;
@@ -92,32 +92,32 @@ public final class KvRoutes {
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
 
-  private void get(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    Key key = new Key(call.rest());
-    QueryString query = call.query();
+  private void get(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    Key key = new Key(request.rest());
+    QueryString query = request.query();
     if (query.isEmpty()) {
-      reading.answer(call, options, new KvReads.Get(key), KvFormats.ENTRY);
-    } else if (ChangeFeeds.isPoll(call)) {
-      changes.answer(call, options, KvParameters.passing(query));
+      reading.answer(request, options, new KvReads.Get(key), KvFormats.ENTRY);
+    } else if (ChangeFeeds.isPoll(request)) {
+      changes.answer(request, options, KvParameters.passing(query));
     } else if (query.has("keys") || query.has("recurse")) {
-      list(call, options, key);
+      list(request, options, key);
     } else if (query.has("details")) {
       KvParameters.refuseConflict(query, "details", "raw", "at");
       reading.answer(
-          call,
+          request,
           options,
           new KvReads.GetDetails(key, KvParameters.passing(query)),
           new KvFormats.Page(true));
     } else if (KvParameters.passing(query)) {
       reading.answer(
-          call,
+          request,
           options,
           new KvReads.GetPassing(key),
           query.has("raw") ? KvFormats.RAW : KvFormats.ENTRY);
     } else {
       reading.answer(
-          call,
+          request,
           options,
           query.has("at")
               ? new KvReads.GetPast(key, KvParameters.point(query, clock))
@@ -126,24 +126,24 @@ public final class KvRoutes {
     }
   }
 
-  private void list(ApiCall call, ReadOptions options, Key prefix) {
-    QueryString query = call.query();
+  private void list(ApiRequest request, ReadOptions options, Key prefix) {
+    QueryString query = request.query();
     boolean hasPrefix = !prefix.encoded().isEmpty();
     if (KvParameters.hasListOptions(query)) {
       var page =
           new KvListPage(KvParameters.listOptions(prefix, query, separator(query), false, clock));
-      reading.answer(call, options, page, new KvFormats.Page(hasPrefix));
+      reading.answer(request, options, page, new KvFormats.Page(hasPrefix));
     } else if (query.has("keys")) {
       var keys = new KvReads.Keys(prefix, separator(query));
-      reading.answer(call, options, keys, hasPrefix ? KvFormats.KEYS : KvFormats.ALL_KEYS);
+      reading.answer(request, options, keys, hasPrefix ? KvFormats.KEYS : KvFormats.ALL_KEYS);
     } else {
-      reading.answer(call, options, new KvReads.Entries(prefix), KvFormats.ENTRIES);
+      reading.answer(request, options, new KvReads.Entries(prefix), KvFormats.ENTRIES);
     }
   }
 
-  private void health(ApiCall call) {
-    QueryString query = call.query();
-    Key key = new Key(call.rest());
+  private void health(ApiRequest request) {
+    QueryString query = request.query();
+    Key key = new Key(request.rest());
     refuseUnsupported(query, "at", "keys", "raw");
     Read<KvPage> read;
     if (query.has("recurse")) {
@@ -152,7 +152,7 @@ public final class KvRoutes {
       refuseUnsupported(query, "filter", "limit", "cursor", "count", "depth");
       read = new KvReads.GetHealth(key, KvParameters.passing(query));
     }
-    reading.answer(call, read, new KvFormats.Page(true));
+    reading.answer(request, read, new KvFormats.Page(true));
   }
 
   /// Reads `?separator`. Old clients send the misspelled `?seperator`.
@@ -165,23 +165,23 @@ public final class KvRoutes {
   }
 
   /// Reports a missing name before errors in the parameters, as Consul does.
-  private static Key required(ApiCall call) {
-    if (call.rest().isEmpty()) {
-      throw ApiCall.badRequest("Missing key name");
+  private static Key required(ApiRequest request) {
+    if (request.rest().isEmpty()) {
+      throw ApiRequest.badRequest("Missing key name");
     }
-    return new Key(call.rest());
+    return new Key(request.rest());
   }
 
-  private static void put(ApiCall call) {
-    QueryString query = call.query();
-    checkReadParameters(call);
-    Key key = required(call);
+  private static void put(ApiRequest request) {
+    QueryString query = request.query();
+    checkReadParameters(request);
+    Key key = required(request);
     KvParameters.refuseConflict(query, "cas", "acquire", "release");
     long flags =
         query.value("flags").map(text -> GoNumberParser.unsigned("flags", text)).orElse(0L);
     Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
     Duration ttl = KvParameters.ttl(query);
-    Bytes value = Bytes.owning(call.rawBody("kv_max_value_size"));
+    Bytes value = Bytes.owning(request.rawBody("kv_max_value_size"));
     KvCommand.ValueWrite write;
     if (cas.isPresent()) {
       write = new KvCommand.CompareAndSet(key, value, flags, cas.get());
@@ -193,95 +193,96 @@ public final class KvRoutes {
       write = new KvCommand.Set(key, value, flags);
     }
     boolean reportsFence = !ttl.isZero() || query.has("details");
-    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(call));
-    call.run(put, outcome -> answerPut(call, outcome));
+    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(request));
+    request.run(put, outcome -> answerPut(request, outcome));
   }
 
-  private static void answerPut(ApiCall call, KvOutcome outcome) {
-    Response reply = call.reply(200);
+  private static void answerPut(ApiRequest request, KvOutcome outcome) {
+    Response reply = request.reply(200);
     if (outcome instanceof KvOutcome.Acquired(long fence)) {
       reply.header(Headers.FENCE, fence);
     }
-    call.json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
+    request.json(reply, json -> json.writeBoolean(!(outcome instanceof KvOutcome.Refused)));
   }
 
-  private static void bind(ApiCall call) {
-    refuseUnsupported(call.query(), "cas", "acquire", "release", "recurse", "ttl", "flags");
-    Binding binding = BindingReader.fromParameters(call);
-    if ((binding == null) == (call.rawBody().length == 0)) {
-      throw ApiCall.badRequest("Give the checks either in the body or as parameters");
+  private static void bind(ApiRequest request) {
+    refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse", "ttl", "flags");
+    Binding binding = BindingReader.fromParameters(request);
+    if ((binding == null) == (request.rawBody().length == 0)) {
+      throw ApiRequest.badRequest("Give the checks either in the body or as parameters");
     }
     if (binding == null) {
       binding =
-          call.decode(body -> BindingReader.fromJson(call, JsonObject.of(JsonReader.read(body))));
+          request.decode(
+              body -> BindingReader.fromJson(request, JsonObject.of(JsonReader.read(body))));
     }
-    answer(call, new KvWrites.Bind(new Key(call.rest()), binding));
+    answer(request, new KvWrites.Bind(new Key(request.rest()), binding));
   }
 
-  private static void unbind(ApiCall call) {
-    refuseUnsupported(call.query(), "cas", "recurse", "filter", "passing");
-    refuseBinding(call.query());
-    answer(call, new KvWrites.Bind(new Key(call.rest()), Binding.NONE));
+  private static void unbind(ApiRequest request) {
+    refuseUnsupported(request.query(), "cas", "recurse", "filter", "passing");
+    refuseBinding(request.query());
+    answer(request, new KvWrites.Bind(new Key(request.rest()), Binding.NONE));
   }
 
   static void refuseBinding(QueryString query) {
     refuseUnsupported(query, BindingReader.PARAMETERS.toArray(String[]::new));
   }
 
-  private static void heartbeat(ApiCall call) {
-    QueryString query = call.query();
+  private static void heartbeat(ApiRequest request) {
+    QueryString query = request.query();
     refuseBinding(query);
     refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
     String status = query.value("status").orElse("passing");
-    call.run(
-        new KeyCheckOperations.Heartbeat(new Key(call.rest()), status, query.first("note")),
-        _ -> call.json(json -> json.writeBoolean(true)));
+    request.run(
+        new KeyCheckOperations.Heartbeat(new Key(request.rest()), status, query.first("note")),
+        _ -> request.json(json -> json.writeBoolean(true)));
   }
 
-  private static void renew(ApiCall call) {
-    refuseBinding(call.query());
-    refuseUnsupported(call.query(), "cas", "acquire", "release", "recurse");
-    answer(call, new KvWrites.Renew(new Key(call.rest()), KvParameters.ttl(call.query())));
+  private static void renew(ApiRequest request) {
+    refuseBinding(request.query());
+    refuseUnsupported(request.query(), "cas", "acquire", "release", "recurse");
+    answer(request, new KvWrites.Renew(new Key(request.rest()), KvParameters.ttl(request.query())));
   }
 
-  private void history(ApiCall call) {
-    refuseUnsupported(call.query(), "at", "filter", "depth", "cursor", "count", "passing");
-    int limit = KvParameters.positive(call.query(), "limit", Integer.MAX_VALUE);
-    Key key = new Key(call.rest());
-    if (call.query().has("recurse")) {
-      reading.answer(call, new PrefixHistory(key, limit), KvFormats.KEY_VERSIONS);
+  private void history(ApiRequest request) {
+    refuseUnsupported(request.query(), "at", "filter", "depth", "cursor", "count", "passing");
+    int limit = KvParameters.positive(request.query(), "limit", Integer.MAX_VALUE);
+    Key key = new Key(request.rest());
+    if (request.query().has("recurse")) {
+      reading.answer(request, new PrefixHistory(key, limit), KvFormats.KEY_VERSIONS);
     } else {
-      reading.answer(call, new KvReads.Versions(key, limit), KvFormats.VERSIONS);
+      reading.answer(request, new KvReads.Versions(key, limit), KvFormats.VERSIONS);
     }
   }
 
   /// Returns the key or prefix of a rollback, and refuses parameters that seem to narrow it.
-  private static Key rollbackScope(ApiCall call) {
-    Key key = call.query().has("recurse") ? new Key(call.rest()) : required(call);
-    refuseUnsupported(call.query(), "filter", "depth", "limit", "cursor", "count", "passing");
-    refuseBinding(call.query());
+  private static Key rollbackScope(ApiRequest request) {
+    Key key = request.query().has("recurse") ? new Key(request.rest()) : required(request);
+    refuseUnsupported(request.query(), "filter", "depth", "limit", "cursor", "count", "passing");
+    refuseBinding(request.query());
     return key;
   }
 
-  private void preview(ApiCall call) {
-    QueryString query = call.query();
-    Key key = rollbackScope(call);
+  private void preview(ApiRequest request) {
+    QueryString query = request.query();
+    Key key = rollbackScope(request);
     refuseUnsupported(query, "cas", "index");
     var preview = new RollbackPreview(key, query.has("recurse"), KvParameters.point(query, clock));
-    reading.answer(call, preview, KvFormats.PREVIEW);
+    reading.answer(request, preview, KvFormats.PREVIEW);
   }
 
-  private void rollback(ApiCall call) {
-    QueryString query = call.query();
-    Key key = rollbackScope(call);
+  private void rollback(ApiRequest request) {
+    QueryString query = request.query();
+    Key key = rollbackScope(request);
     if (query.has("cas") && !query.first("cas").matches("[1-9][0-9]{0,17}")) {
-      throw ApiCall.badRequest("cas must be the Index of a preview of the rollback");
+      throw ApiRequest.badRequest("cas must be the Index of a preview of the rollback");
     }
     long cas = query.value("cas").map(Long::parseLong).orElse(0L);
-    call.run(
+    request.run(
         new KvWrites.Rollback(key, query.has("recurse"), KvParameters.point(query, clock), cas),
         restored ->
-            call.json(json -> {
+            request.json(json -> {
               json.writeStartObject();
               json.writeNumberField("Written", restored.written());
               json.writeNumberField("Deleted", restored.deleted());
@@ -289,29 +290,29 @@ public final class KvRoutes {
             }));
   }
 
-  private static void purge(ApiCall call) {
-    refuseUnsupported(call.query(), "recurse", "cas", "at", "limit", "filter");
-    answer(call, new KvWrites.Purge(new Key(call.rest())));
+  private static void purge(ApiRequest request) {
+    refuseUnsupported(request.query(), "recurse", "cas", "at", "limit", "filter");
+    answer(request, new KvWrites.Purge(new Key(request.rest())));
   }
 
   /// Refuses parameters of other requests from which a client could expect another effect.
   static void refuseUnsupported(QueryString query, String... names) {
     for (String name : names) {
       if (query.has(name)) {
-        throw ApiCall.badRequest("This request does not support the parameter " + name);
+        throw ApiRequest.badRequest("This request does not support the parameter " + name);
       }
     }
   }
 
-  private static void delete(ApiCall call) {
-    QueryString query = call.query();
-    checkReadParameters(call);
-    Key key = new Key(call.rest());
+  private static void delete(ApiRequest request) {
+    QueryString query = request.query();
+    checkReadParameters(request);
+    Key key = new Key(request.rest());
     KvParameters.refuseConflict(query, "recurse", "cas");
     refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at", "passing");
     Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
     answer(
-        call,
+        request,
         cas.isPresent()
             ? new KvWrites.DeleteCas(key, cas.get())
             : new KvWrites.Delete(key, query.has("recurse")));
@@ -319,11 +320,11 @@ public final class KvRoutes {
 
   /// Checks the parameters of reads. Writes do not use them, but refuse malformed ones as Consul
   /// does.
-  private static void checkReadParameters(ApiCall call) {
-    var _ = ReadOptions.of(call);
+  private static void checkReadParameters(ApiRequest request) {
+    var _ = ReadOptions.of(request);
   }
 
-  private static void answer(ApiCall call, Action<Boolean> write) {
-    call.run(write, done -> call.json(json -> json.writeBoolean(done)));
+  private static void answer(ApiRequest request, Action<Boolean> write) {
+    request.run(write, done -> request.json(json -> json.writeBoolean(done)));
   }
 }

@@ -2,7 +2,7 @@ package org.consulkv.http.kv;
 
 import java.util.OptionalLong;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -31,22 +31,22 @@ record KvSyncRoutes(long maxValueBytes) {
           ? OptionalLong.of(Long.parseUnsignedLong(query.first("cas")))
           : OptionalLong.empty();
     } catch (NumberFormatException _) {
-      throw ApiCall.badRequest("cas must be the X-Consul-Index of a list of the prefix");
+      throw ApiRequest.badRequest("cas must be the X-Consul-Index of a list of the prefix");
     }
   }
 
-  private void sync(ApiCall call) {
-    QueryString query = call.query();
+  private void sync(ApiRequest request) {
+    QueryString query = request.query();
     KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release", "passing");
     KvRoutes.refuseBinding(query);
     OptionalLong cas = cas(query);
-    call.api().routing().require(call);
-    call.respond(
+    request.api().routing().require(request);
+    request.respond(
         new KvSync(
-            new Key(call.rest()),
+            new Key(request.rest()),
             cas,
             query.first("message"),
-            call.exchange().bodyStream(),
+            request.exchange().bodyStream(),
             maxValueBytes),
         SYNCED);
   }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.http.listener.SharedBody;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
@@ -23,12 +23,13 @@ public final class OpenApiRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/openapi.json").on("GET", Guard.NONE, call -> get(call, routes));
+    routes.at("/v1/agent/openapi.json").on("GET", Guard.NONE, request -> get(request, routes));
   }
 
-  private void get(ApiCall call, Routes routes) {
-    call.follow(
-        document(routes), body -> call.send(call.reply(200).headerLines(Headers.JSON).body(body)));
+  private void get(ApiRequest request, Routes routes) {
+    request.follow(
+        document(routes),
+        body -> request.send(request.reply(200).headerLines(Headers.JSON).body(body)));
   }
 
   private synchronized CompletableFuture<SharedBody> document(Routes routes) {

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,36 +144,38 @@ public final class QueryParameters {
   /// Notes the parameters without effect in the call, for the header of its response.
   ///
   /// @throws org.consulkv.server.engine.error.ApiException if one selects an excluded feature
-  public void check(ApiCall call) {
-    Route route = call.route();
-    Route.Method method = Objects.requireNonNull(route.method(call.methodName()));
-    call.query()
+  public void check(ApiRequest request) {
+    Route route = request.route();
+    Route.Method method = Objects.requireNonNull(route.method(request.methodName()));
+    request
+        .query()
         .forEach((sent, value) -> {
           String name = sent.equals("datacenter") ? "dc" : sent;
-          if (!isCommon(name, route, method) && !name.equals("token") && !isOwn(name, call)) {
+          if (!isCommon(name, route, method) && !name.equals("token") && !isOwn(name, request)) {
             refuseExcluded(name, value);
-            report(name, call);
+            report(name, request);
           }
         });
   }
 
   /// Warns about the body of a GET, which usually holds parameters that were meant for the query.
-  public void reportBody(ApiCall call) {
-    String endpoint = call.methodName() + " " + call.route().path();
-    if (call.origin().isEmpty() && logged.add(endpoint)) {
+  public void reportBody(ApiRequest request) {
+    String endpoint = request.methodName() + " " + request.route().path();
+    if (request.origin().isEmpty() && logged.add(endpoint)) {
       LOG.atWarn()
           .addKeyValue("endpoint", endpoint)
-          .addKeyValue("address", call.clientIp())
+          .addKeyValue("address", request.clientIp())
           .log("request body has no effect: parameters belong in the query");
     }
   }
 
-  private boolean isOwn(String name, ApiCall call) {
-    for (Operation operation : operations.getOrDefault(call.route().path(), List.of())) {
-      if (operation.method.equals(call.methodName()) && call.path().endsWith(operation.suffix)) {
+  private boolean isOwn(String name, ApiRequest request) {
+    for (Operation operation : operations.getOrDefault(request.route().path(), List.of())) {
+      if (operation.method.equals(request.methodName())
+          && request.path().endsWith(operation.suffix)) {
         Parameter parameter = operation.parameters.get(name);
         if (parameter != null) {
-          return parameter.appliesTo(call.query());
+          return parameter.appliesTo(request.query());
         }
       }
     }
@@ -188,26 +190,26 @@ public final class QueryParameters {
     boolean isLocal =
         value.isEmpty() ? !name.equals("merge-central-config") : isScope && value.equals("default");
     if (feature != null && !isLocal) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Bad request: Invalid query parameter: \"" + name + "\" - consul-kv excludes " + feature);
     }
   }
 
-  private void report(String name, ApiCall call) {
-    if (call.origin().isPresent() || !PLAIN_NAME.matcher(name).matches()) {
+  private void report(String name, ApiRequest request) {
+    if (request.origin().isPresent() || !PLAIN_NAME.matcher(name).matches()) {
       return;
     }
-    List<String> ignored = call.ignoredParameters();
+    List<String> ignored = request.ignoredParameters();
     if (ignored.size() < MAX_REPORTED && !ignored.contains(name)) {
-      call.ignoreParameter(name);
+      request.ignoreParameter(name);
     }
     if (known.contains(name) && !ROUTINE.contains(name)) {
-      String endpoint = call.methodName() + " " + call.route().path();
+      String endpoint = request.methodName() + " " + request.route().path();
       if (logged.add(endpoint + "?" + name)) {
         LOG.atWarn()
             .addKeyValue("parameter", name)
             .addKeyValue("endpoint", endpoint)
-            .addKeyValue("address", call.clientIp())
+            .addKeyValue("address", request.clientIp())
             .log("query parameter has no effect on this request");
       }
     }

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -46,10 +46,13 @@ public record OperatorRoutes(ReadHandler reading) {
         .at("/v1/operator/raft/transfer-leader")
         .on("POST", WRITE, OperatorRoutes::transferLeader)
         // Consul 1.10 does not have this endpoint, and later releases do not support GET.
-        .on("GET", Guard.NONE, call -> call.send(Response.of(404).outsideRoutes()));
+        .on("GET", Guard.NONE, request -> request.send(Response.of(404).outsideRoutes()));
     routes
         .at("/v1/operator/raft/checksums")
-        .on("GET", READ, call -> call.respond(new RaftOperations.Checksums(), CHECKSUM.list()))
+        .on(
+            "GET",
+            READ,
+            request -> request.respond(new RaftOperations.Checksums(), CHECKSUM.list()))
         .with(Route.Trait.DESCRIBES_SERVER);
     routes
         .at("/v1/operator/autopilot/configuration")
@@ -67,53 +70,57 @@ public record OperatorRoutes(ReadHandler reading) {
         .answeredBy(Route.Scope.LEADER);
     routes
         .at("/v1/operator/autopilot/state")
-        .on("GET", READ, call -> call.respond(new AutopilotOperations.State(), AutopilotJson.STATE))
+        .on(
+            "GET",
+            READ,
+            request -> request.respond(new AutopilotOperations.State(), AutopilotJson.STATE))
         .answeredBy(Route.Scope.LEADER);
   }
 
   private <R> Route.Endpoint afterBarrier(Action<R> action, JsonType<R> type) {
-    return call -> {
-      var options = new ReadOptions(ReadOptions.of(call).consistency(), 0, Duration.ZERO);
-      call.api().routing().require(call);
-      reading.afterBarrier(call, options, () -> call.respond(action, type));
+    return request -> {
+      var options = new ReadOptions(ReadOptions.of(request).consistency(), 0, Duration.ZERO);
+      request.api().routing().require(request);
+      reading.afterBarrier(request, options, () -> request.respond(action, type));
     };
   }
 
-  private static void removePeer(ApiCall call) {
-    call.run(
-        new RaftOperations.Remove(call.query().first("id"), call.query().first("address")),
-        _ -> call.ok());
+  private static void removePeer(ApiRequest request) {
+    request.run(
+        new RaftOperations.Remove(request.query().first("id"), request.query().first("address")),
+        _ -> request.ok());
   }
 
-  private static void transferLeader(ApiCall call) {
-    call.run(
-        new RaftOperations.TransferLeader(call.query().first("id")),
-        _ -> call.json(json -> FLAG.inside("Success").write(json, true)));
+  private static void transferLeader(ApiRequest request) {
+    request.run(
+        new RaftOperations.TransferLeader(request.query().first("id")),
+        _ -> request.json(json -> FLAG.inside("Success").write(json, true)));
   }
 
-  private static void configure(ApiCall call) {
+  private static void configure(ApiRequest request) {
     AutopilotConfig config =
-        call.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
-    call.respond(new AutopilotOperations.Configure(config, cas(call.query().first("cas"))), FLAG);
+        request.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
+    request.respond(
+        new AutopilotOperations.Configure(config, cas(request.query().first("cas"))), FLAG);
   }
 
   private static OptionalLong cas(String text) {
     try {
       return text.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(text));
     } catch (NumberFormatException e) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Bad request: Error parsing cas value: Invalid cas \""
               + text
               + "\": must be a whole number that is not negative");
     }
   }
 
-  private static void health(ApiCall call) {
-    call.run(
+  private static void health(ApiRequest request) {
+    request.run(
         new AutopilotOperations.Health(),
         health ->
-            call.json(
-                call.reply(health.healthy() ? 200 : UNHEALTHY),
+            request.json(
+                request.reply(health.healthy() ? 200 : UNHEALTHY),
                 json -> AutopilotJson.HEALTH.write(json, health)));
   }
 }

@@ -2,7 +2,7 @@ package org.consulkv.http.operator;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.node.takeover.ConsulServer;
@@ -70,24 +70,24 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         .on("DELETE", Guard.OPERATOR_WRITE, this::retire);
   }
 
-  private void status(ApiCall call) {
-    boolean withTls = call.query().has("try-tls");
-    call.follow(
+  private void status(ApiRequest request) {
+    boolean withTls = request.query().has("try-tls");
+    request.follow(
         takeover
-            .map(it -> it.status(call.effectiveToken(), withTls))
+            .map(it -> it.status(request.effectiveToken(), withTls))
             .orElseGet(() -> CompletableFuture.completedFuture(Status.OFF)),
-        status -> call.json(json -> STATUS.write(json, status)));
+        status -> request.json(json -> STATUS.write(json, status)));
   }
 
-  private void choose(ApiCall call) {
+  private void choose(ApiRequest request) {
     Mode mode =
-        Mode.parse(call.query().first("mode"))
-            .orElseThrow(() -> ApiCall.badRequest("mode must be standby, serving or paused"));
-    call.follow(enabled().choose(mode), _ -> call.ok());
+        Mode.parse(request.query().first("mode"))
+            .orElseThrow(() -> ApiRequest.badRequest("mode must be standby, serving or paused"));
+    request.follow(enabled().choose(mode), _ -> request.ok());
   }
 
-  private void retire(ApiCall call) {
-    call.follow(enabled().retire(call.effectiveToken()), _ -> call.ok());
+  private void retire(ApiRequest request) {
+    request.follow(enabled().retire(request.effectiveToken()), _ -> request.ok());
   }
 
   private Takeover enabled() {

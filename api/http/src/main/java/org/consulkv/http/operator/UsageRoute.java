@@ -15,7 +15,7 @@ import org.consulkv.http.listener.Subrequest;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
@@ -57,23 +57,23 @@ public final class UsageRoute {
     routes.at(PATH).onBlockingGet(Guard.OPERATOR_READ, this::get);
   }
 
-  private void get(ApiCall call) {
-    String global = call.query().value("global").orElse("false");
+  private void get(ApiRequest request) {
+    String global = request.query().value("global").orElse("false");
     if (!global.isEmpty() && !GoNumberParser.bool("global", global)) {
-      reading.answer(call, new Usage.Count(), local);
+      reading.answer(request, new Usage.Count(), local);
       return;
     }
-    call.api().routing().require(call);
-    long index = ReadOptions.of(call).index();
-    call.follow(
-        read(call, "index=" + index),
+    request.api().routing().require(request);
+    long index = ReadOptions.of(request).index();
+    request.follow(
+        read(request, "index=" + index),
         own -> {
           if (own.status() != 200) {
-            call.send(own);
+            request.send(own);
             return;
           }
-          var total = new Total(call, own);
-          call.follow(
+          var total = new Total(request, own);
+          request.follow(
               datacenters.get(),
               all ->
                   total.add(
@@ -84,11 +84,11 @@ public final class UsageRoute {
         });
   }
 
-  private static CompletableFuture<Response> read(ApiCall call, String parameter) {
+  private static CompletableFuture<Response> read(ApiRequest request, String parameter) {
     var response = new CompletableFuture<Response>();
-    call.readFor(
-        PATH + "?" + parameter + "&" + call.query().rawWithout(NOT_REPEATED),
-        new Subrequest(call.exchange()) {
+    request.readFor(
+        PATH + "?" + parameter + "&" + request.query().rawWithout(NOT_REPEATED),
+        new Subrequest(request.exchange()) {
           @Override
           public void send(Response reply) {
             response.complete(reply);
@@ -96,7 +96,7 @@ public final class UsageRoute {
 
           @Override
           public void setPending(PendingResponse answer) {
-            call.exchange().setPending(answer);
+            request.exchange().setPending(answer);
           }
         });
     return response;
@@ -106,13 +106,13 @@ public final class UsageRoute {
   ///
   /// Threading: the event loop of the request.
   private static final class Total {
-    private final ApiCall call;
+    private final ApiRequest request;
     private final Response reply;
     private final Map<String, Usage> usage = new TreeMap<>();
 
     /// @param own the response of this datacenter, whose headers are kept
-    Total(ApiCall call, Response own) {
-      this.call = call;
+    Total(ApiRequest request, Response own) {
+      this.request = request;
       reply = Response.of(200).restore(own.lines(), own.index());
       merge(own.takeBody());
     }
@@ -120,15 +120,15 @@ public final class UsageRoute {
     /// Asks these datacenters, and then responds.
     void add(List<String> remaining) {
       if (remaining.isEmpty()) {
-        call.send(
+        request.send(
             reply.body(
                 Json.bytes(
-                    call.pretty(), json -> BY_DATACENTER.inside("Usage").write(json, usage))));
+                    request.pretty(), json -> BY_DATACENTER.inside("Usage").write(json, usage))));
         return;
       }
       String name = remaining.getFirst();
-      call.follow(
-          read(call, "dc=" + URLEncoder.encode(name, UTF_8)),
+      request.follow(
+          read(request, "dc=" + URLEncoder.encode(name, UTF_8)),
           response -> {
             byte[] body = response.takeBody();
             if (response.status() != 200) {

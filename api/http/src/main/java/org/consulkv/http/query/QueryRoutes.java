@@ -17,7 +17,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
@@ -118,135 +118,141 @@ public final class QueryRoutes {
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
   }
 
-  private void list(ApiCall call) {
-    reading.answer(call, new QueryOperations.All(), LIST);
+  private void list(ApiRequest request) {
+    reading.answer(request, new QueryOperations.All(), LIST);
   }
 
-  private void create(ApiCall call) {
-    call.run(
-        body(call, QueryOperations.Create::new),
-        id -> call.json(json -> TEXT.inside("ID").write(json, id.text())));
+  private void create(ApiRequest request) {
+    request.run(
+        body(request, QueryOperations.Create::new),
+        id -> request.json(json -> TEXT.inside("ID").write(json, id.text())));
   }
 
-  private void get(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    var get = new QueryOperations.Get(call.restText());
-    call.api().routing().require(call);
+  private void get(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    var get = new QueryOperations.Get(request.restText());
+    request.api().routing().require(request);
     reading.afterBarrier(
-        call,
+        request,
         options,
         () ->
             ifFound(
-                call,
-                call.api().operations().read(call.caller(), get).value(),
-                _ -> reading.answer(call, options, get, LIST)));
+                request,
+                request.api().operations().read(request.caller(), get).value(),
+                _ -> reading.answer(request, options, get, LIST)));
   }
 
-  private void explain(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    var explain = new QueryOperations.Explain(name(call, EXPLAIN));
+  private void explain(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    var explain = new QueryOperations.Explain(name(request, EXPLAIN));
     Consumer<PreparedQuery> answer =
         query ->
-            call.json(
-                head(call, options),
+            request.json(
+                head(request, options),
                 json -> EXPLANATION.write(json, new Explanation(query, options)));
-    call.api().routing().require(call);
+    request.api().routing().require(request);
     reading.afterBarrier(
-        call, options, () -> call.run(explain, found -> ifFound(call, found, answer)));
+        request, options, () -> request.run(explain, found -> ifFound(request, found, answer)));
   }
 
   /// A missing query has a response without the headers of a read, and at once.
-  private void ifFound(ApiCall call, List<PreparedQuery> found, Consumer<PreparedQuery> then) {
-    found.stream().findFirst().ifPresentOrElse(then, () -> plain(call, 404, NOT_FOUND));
+  private void ifFound(
+      ApiRequest request, List<PreparedQuery> found, Consumer<PreparedQuery> then) {
+    found.stream().findFirst().ifPresentOrElse(then, () -> plain(request, 404, NOT_FOUND));
   }
 
-  private void update(ApiCall call) {
-    call.run(
-        body(call, (_, query) -> new QueryOperations.Update(call.restText(), query)),
-        _ -> call.ok());
+  private void update(ApiRequest request) {
+    request.run(
+        body(request, (_, query) -> new QueryOperations.Update(request.restText(), query)),
+        _ -> request.ok());
   }
 
-  private void delete(ApiCall call) {
-    call.run(new QueryOperations.Delete(call.restText()), _ -> call.ok());
+  private void delete(ApiRequest request) {
+    request.run(new QueryOperations.Delete(request.restText()), _ -> request.ok());
   }
 
-  private void execute(ApiCall call) {
-    ReadOptions options = reading.options(call);
+  private void execute(ApiRequest request) {
+    ReadOptions options = reading.options(request);
     ExecuteOptions executeOptions;
     try {
       executeOptions =
           new ExecuteOptions(
-              parameter(call, "limit", 0, GoNumberParser::integer, "Bad limit: "),
+              parameter(request, "limit", 0, GoNumberParser::integer, "Bad limit: "),
               parameter(
-                  call, "connect", false, GoNumberParser::bool, "Error parsing 'connect' value: "),
-              call.nodeName(),
-              call.query().first("near"),
-              source(call),
-              call.effectiveToken());
+                  request,
+                  "connect",
+                  false,
+                  GoNumberParser::bool,
+                  "Error parsing 'connect' value: "),
+              request.nodeName(),
+              request.query().first("near"),
+              source(request),
+              request.effectiveToken());
     } catch (ApiException e) {
-      plain(call, 500, String.valueOf(e.getMessage()));
+      plain(request, 500, String.valueOf(e.getMessage()));
       return;
     }
-    var execute = new QueryOperations.Execute(name(call, EXECUTE), executeOptions);
-    call.api().routing().require(call);
+    var execute = new QueryOperations.Execute(name(request, EXECUTE), executeOptions);
+    request.api().routing().require(request);
     reading.afterBarrier(
-        call,
-        reading.cached(call, options, execute),
-        effective -> call.run(execute, found -> answerExecuted(call, effective, found)));
+        request,
+        reading.cached(request, options, execute),
+        effective -> request.run(execute, found -> answerExecuted(request, effective, found)));
   }
 
-  private void answerExecuted(ApiCall call, ReadOptions options, Optional<QueryResult> found) {
+  private void answerExecuted(
+      ApiRequest request, ReadOptions options, Optional<QueryResult> found) {
     if (found.isEmpty()) {
-      plain(call, 404, NOT_FOUND);
+      plain(request, 404, NOT_FOUND);
       return;
     }
     QueryResult result = found.get();
-    var execution = new Execution(result, CatalogParameters.addresses(call), options);
-    boolean pretty = call.pretty();
+    var execution = new Execution(result, CatalogParameters.addresses(request), options);
+    boolean pretty = request.pretty();
 
     long instances = result.nodes().size();
-    call.send(
-        head(call, options)
+    request.send(
+        head(request, options)
             .headerLines(Headers.JSON)
             .body(
-                call.exchange().allocator(),
+                request.exchange().allocator(),
                 ResponseFormat.JSON_BYTES + instances * ResponseFormat.ELEMENT_BYTES,
                 out -> Json.write(out, pretty, json -> EXECUTION.write(json, execution)),
                 new OutputBudget.Shared(result, instances * INSTANCE_BYTES)));
   }
 
-  private Response head(ApiCall call, ReadOptions options) {
+  private Response head(ApiRequest request, ReadOptions options) {
     return reading
-        .queryHeaders(call.reply(200), options, NO_INDEX)
+        .queryHeaders(request.reply(200), options, NO_INDEX)
         .header(Headers.CONSISTENCY, options.effective());
   }
 
   /// The address of the client. If a proxy forwarded the request, the first one in
   /// `X-Forwarded-For`.
-  private static String source(ApiCall call) {
-    String forwarded = call.header("X-Forwarded-For");
+  private static String source(ApiRequest request) {
+    String forwarded = request.header("X-Forwarded-For");
     if (!forwarded.isEmpty()) {
       int comma = forwarded.indexOf(',');
       return (comma < 0 ? forwarded : forwarded.substring(0, comma)).strip();
     }
-    return call.exchange().client() instanceof InetSocketAddress client
+    return request.exchange().client() instanceof InetSocketAddress client
         ? AddressFormat.ip(client.getAddress())
         : "";
   }
 
-  private static String name(ApiCall call, String suffix) {
-    String rest = call.restText();
+  private static String name(ApiRequest request, String suffix) {
+    String rest = request.restText();
     return rest.substring(0, rest.length() - suffix.length());
   }
 
   /// The parsed value of a parameter; `absent` if it is missing or empty.
   private static <T> T parameter(
-      ApiCall call,
+      ApiRequest request,
       String name,
       T absent,
       BiFunction<String, String, T> parse,
       String errorPrefix) {
-    String text = call.query().first(name);
+    String text = request.query().first(name);
     try {
       return text.isEmpty() ? absent : parse.apply(name, text);
     } catch (ApiException e) {
@@ -255,18 +261,19 @@ public final class QueryRoutes {
   }
 
   /// @param operation gets the id as the body has it, and the query
-  private static <T> T body(ApiCall call, BiFunction<String, PreparedQuery, T> operation) {
+  private static <T> T body(ApiRequest request, BiFunction<String, PreparedQuery, T> operation) {
     try {
-      JsonObject body = JsonObject.of(JsonReader.read(call.body()));
+      JsonObject body = JsonObject.of(JsonReader.read(request.body()));
       return operation.apply(body.text("ID"), QueryJson.QUERY.read(body));
     } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Request decode failed: " + e.getMessage());
+      throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
     }
   }
 
-  private static void plain(ApiCall call, int status, String text) {
-    call.send(
-        call.reply(status)
+  private static void plain(ApiRequest request, int status, String text) {
+    request.send(
+        request
+            .reply(status)
             .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
             .body(text.getBytes(UTF_8)));
   }

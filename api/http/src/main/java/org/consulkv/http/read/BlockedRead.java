@@ -8,7 +8,7 @@ import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.Api;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.TokenWatch;
@@ -41,15 +41,15 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
 
   private final boolean hasToken;
 
-  BlockedRead(ReadHandler reading, ApiCall call, ReadOptions options) {
+  BlockedRead(ReadHandler reading, ApiRequest request, ReadOptions options) {
     this.reading = reading;
-    api = call.api();
-    route = call.route();
-    exchange = call.exchange();
+    api = request.api();
+    route = request.route();
+    exchange = request.exchange();
     this.options = options;
-    settings = call.settings();
-    queryBytes = ReadHandler.queryBytes(call);
-    hasToken = call.hasToken();
+    settings = request.settings();
+    queryBytes = ReadHandler.queryBytes(request);
+    hasToken = request.hasToken();
   }
 
   void ask(PreparedRead<ReadResult<T>> read, long waitNanos) {
@@ -65,31 +65,31 @@ final class BlockedRead<T> implements Waiter<ReadResult<T>>, PendingResponse, Ru
   /// wait ends: the caller gets what it may read now, or an error.
   ///
   /// @param again returns the query with the new permissions
-  void watchPermissions(ApiCall call, Supplier<PreparedRead<ReadResult<T>>> again) {
+  void watchPermissions(ApiRequest request, Supplier<PreparedRead<ReadResult<T>>> again) {
     if (!ended) {
-      permissions = new TokenWatch(call, () -> answerAgain(call, again));
+      permissions = new TokenWatch(request, () -> answerAgain(request, again));
       permissions.start();
     }
   }
 
-  private void answerAgain(ApiCall call, Supplier<PreparedRead<ReadResult<T>>> again) {
+  private void answerAgain(ApiRequest request, Supplier<PreparedRead<ReadResult<T>>> again) {
     try {
-      call.authorize();
+      request.authorize();
       cancelQuery();
-      answerFromNow(call, again.get());
+      answerFromNow(request, again.get());
     } catch (ApiException refused) {
       cancelQuery();
       fail(refused);
     }
   }
 
-  private void answerFromNow(ApiCall call, PreparedRead<ReadResult<T>> read) {
+  private void answerFromNow(ApiRequest request, PreparedRead<ReadResult<T>> read) {
     PreparedRead.Pinned<ReadResult<T>> state = read.pin();
     try {
-      answer(reading.evaluate(call, read, state, QueryEvaluator.Place.EVENT_LOOP));
+      answer(reading.evaluate(request, read, state, QueryEvaluator.Place.EVENT_LOOP));
     } catch (RowMeter.Exceeded isLong) {
       reading.evaluateLater(
-          call, read, () -> state, new LongRead<>(call, this::answer, this::fail));
+          request, read, () -> state, new LongRead<>(request, this::answer, this::fail));
     }
   }
 

@@ -2,7 +2,7 @@ package org.consulkv.http.read;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.text.GoNumberParser;
 
@@ -46,7 +46,7 @@ public record CacheControl(
   private static Duration seconds(String[] parts) {
     String text = parts.length == 2 ? parts[1] : "";
     if (text.isEmpty() || !GoNumberParser.isUnsigned(text)) {
-      throw ApiCall.badRequest("Invalid Cache-Control header.");
+      throw ApiRequest.badRequest("Invalid Cache-Control header.");
     }
     long seconds = GoNumberParser.unsigned("Cache-Control", text);
     return Duration.ofSeconds(seconds < 0 ? Long.MAX_VALUE : seconds);

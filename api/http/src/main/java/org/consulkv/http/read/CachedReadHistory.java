@@ -3,7 +3,7 @@ package org.consulkv.http.read;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 
 /// The most recent queries with `?cached`. Consul reports `X-Cache: HIT` from the second request
@@ -26,22 +26,22 @@ final class CachedReadHistory {
   /// while there is no leader. Queries that Consul refreshes in the background may be of any age.
   ///
   /// @throws org.consulkv.server.engine.error.ApiException if `Cache-Control` is malformed
-  ReadOptions cached(ApiCall call, ReadOptions options, Object query) {
-    QueryString parameters = call.query();
+  ReadOptions cached(ApiRequest request, ReadOptions options, Object query) {
+    QueryString parameters = request.query();
     if (parameters.isEmpty()
         || !parameters.has("cached")
-        || !call.api().config().http().useCache()) {
+        || !request.api().config().http().useCache()) {
       return options;
     }
-    return alwaysCached(call, options, query, ReadHandler.queryBytes(call));
+    return alwaysCached(request, options, query, ReadHandler.queryBytes(request));
   }
 
-  ReadOptions alwaysCached(ApiCall call, ReadOptions options, Object query, long queryBytes) {
-    CacheControl control = CacheControl.of(call.header("Cache-Control"));
+  ReadOptions alwaysCached(ApiRequest request, ReadOptions options, Object query, long queryBytes) {
+    CacheControl control = CacheControl.of(request.header("Cache-Control"));
     if (!record(query, queryBytes)) {
       return options.with(ReadOptions.CacheStatus.MISS);
     }
-    boolean watched = call.route().has(Route.Trait.CACHED_AND_REFRESHED);
+    boolean watched = request.route().has(Route.Trait.CACHED_AND_REFRESHED);
     return options
         .with(control.mustRevalidate() ? ReadOptions.CacheStatus.MISS : ReadOptions.CacheStatus.HIT)
         .withoutLeaderFor(watched ? CacheControl.FOREVER : control.oldest());

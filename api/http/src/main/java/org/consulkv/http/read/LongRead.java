@@ -3,20 +3,23 @@ package org.consulkv.http.read;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.http.listener.PendingResponse;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.state.Indexed;
 
 /// A read that is evaluated on another thread, because it visits too many rows for the event loop.
 ///
 /// Threading: [#run] on that thread; the result is delivered on the request's event loop.
 final class LongRead<T> implements PendingResponse {
-  private final ApiCall call;
+  private final ApiRequest request;
   private final Consumer<Indexed<ReadResult<T>>> answer;
   private final Consumer<RuntimeException> fail;
   private volatile boolean disconnected;
 
-  LongRead(ApiCall call, Consumer<Indexed<ReadResult<T>>> answer, Consumer<RuntimeException> fail) {
-    this.call = call;
+  LongRead(
+      ApiRequest request,
+      Consumer<Indexed<ReadResult<T>>> answer,
+      Consumer<RuntimeException> fail) {
+    this.request = request;
     this.answer = answer;
     this.fail = fail;
   }
@@ -32,7 +35,7 @@ final class LongRead<T> implements PendingResponse {
     } catch (RuntimeException failure) {
       delivery = () -> fail.accept(failure);
     }
-    call.exchange().loop().execute(delivery);
+    request.exchange().loop().execute(delivery);
   }
 
   private void deliver(Indexed<ReadResult<T>> result) {

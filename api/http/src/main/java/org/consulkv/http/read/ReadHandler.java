@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
 import org.consulkv.http.route.ApiErrors;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
@@ -69,11 +69,11 @@ public final class ReadHandler {
   ///
   /// @throws org.consulkv.server.engine.error.ApiException if a parameter is malformed, or two
   ///   contradict each other
-  public ReadOptions options(ApiCall call) {
-    ReadOptions requested = ReadOptions.of(call);
+  public ReadOptions options(ApiRequest request) {
+    ReadOptions requested = ReadOptions.of(request);
     Duration maxStale = requested.maxStale().orElse(null);
     if (maxStale == null && requested.consistency() == Consistency.DEFAULT) {
-      maxStale = maxStaleByDefault(call);
+      maxStale = maxStaleByDefault(request);
     }
     if (maxStale == null) {
       return requested;
@@ -82,51 +82,51 @@ public final class ReadHandler {
     return requested.with(tooOld ? Consistency.DEFAULT : Consistency.STALE);
   }
 
-  private static @Nullable Duration maxStaleByDefault(ApiCall call) {
-    Duration maxStale = call.settings().discoveryMaxStale();
+  private static @Nullable Duration maxStaleByDefault(ApiRequest request) {
+    Duration maxStale = request.settings().discoveryMaxStale();
     return maxStale.isZero()
-            || !call.route().has(Route.Trait.REPORTS_CONSISTENCY)
-            || (!call.query().isEmpty() && call.query().has("leader"))
+            || !request.route().has(Route.Trait.REPORTS_CONSISTENCY)
+            || (!request.query().isEmpty() && request.query().has("leader"))
         ? null
         : maxStale;
   }
 
   /// Estimated memory of a query: its text and the compiled filter.
-  public static long queryBytes(ApiCall call) {
-    return (long) call.target().length() * COMPILED_BYTES;
+  public static long queryBytes(ApiRequest request) {
+    return (long) request.target().length() * COMPILED_BYTES;
   }
 
   /// Answers a read with the options of the request.
-  public <T> void answer(ApiCall call, Read<T> read, ResponseFormat<T> format) {
-    answer(call, options(call), read, format);
+  public <T> void answer(ApiRequest request, Read<T> read, ResponseFormat<T> format) {
+    answer(request, options(request), read, format);
   }
 
   /// Answers a read.
   ///
   /// @param format a constant or a record, so that equal requests share their response
   public <T> void answer(
-      ApiCall call, ReadOptions options, Read<T> read, ResponseFormat<T> format) {
-    var encoder = new Formatter<>(format, call.pretty(), !selectsByContent(call));
-    routing.require(call);
+      ApiRequest request, ReadOptions options, Read<T> read, ResponseFormat<T> format) {
+    var encoder = new Formatter<>(format, request.pretty(), !selectsByContent(request));
+    routing.require(request);
     Supplier<PreparedRead<ReadResult<T>>> prepare =
-        () -> call.api().operations().prepare(call.caller(), read, encoder);
-    Caller first = call.caller();
+        () -> request.api().operations().prepare(request.caller(), read, encoder);
+    Caller first = request.caller();
     PreparedRead<ReadResult<T>> prepared = prepare.get();
     queries.add(1);
     afterBarrier(
-        call,
+        request,
         options,
         effective ->
             evaluate(
-                call,
+                request,
                 effective,
-                call.caller().hasSamePermissionsAs(first) ? prepared : prepare.get(),
+                request.caller().hasSamePermissionsAs(first) ? prepared : prepare.get(),
                 prepare));
   }
 
   /// These parameters are applied before the permissions.
-  private static boolean selectsByContent(ApiCall call) {
-    QueryString query = call.query();
+  private static boolean selectsByContent(ApiRequest request) {
+    QueryString query = request.query();
     return !query.isEmpty() && (query.has("filter") || query.has("node-meta") || query.has("tag"));
   }
 
@@ -141,25 +141,26 @@ public final class ReadHandler {
   /// Answers a read of the caller's own token, on a route that is open to everybody. Only a token
   /// that exists can wait for changes, and its deletion ends the wait, whatever the index.
   public <T> void answerOwnToken(
-      ApiCall call, Read<Optional<T>> token, ResponseFormat<Optional<T>> format) {
-    routing.require(call);
-    ReadOptions options = options(call);
+      ApiRequest request, Read<Optional<T>> token, ResponseFormat<Optional<T>> format) {
+    routing.require(request);
+    ReadOptions options = options(request);
     PreparedRead<ReadResult<Optional<T>>> read =
-        call.api()
+        request
+            .api()
             .operations()
-            .prepare(call.caller(), token, new Formatter<>(format, call.pretty(), false));
+            .prepare(request.caller(), token, new Formatter<>(format, request.pretty(), false));
     afterBarrier(
-        call,
+        request,
         options,
         () -> {
           Indexed<ReadResult<Optional<T>>> now = read.pin().evaluate(Place.OWN_THREAD);
           if (options.blocks() && now.value().value().isPresent()) {
             queries.add(1);
-            var parked = new BlockedRead<Optional<T>>(this, call, options);
+            var parked = new BlockedRead<Optional<T>>(this, request, options);
             parked.ask(read, times.nanos(options.maxWait()));
-            parked.watchPermissions(call, () -> read);
+            parked.watchPermissions(request, () -> read);
           } else {
-            send(call, call.route(), options, now);
+            send(request, request.route(), options, now);
           }
         });
   }
@@ -167,16 +168,16 @@ public final class ReadHandler {
   /// Adds to the options whether the response counts as cached, if the client sent `?cached`.
   ///
   /// @throws org.consulkv.server.engine.error.ApiException if `Cache-Control` is malformed
-  public ReadOptions cached(ApiCall call, ReadOptions options, Object query) {
-    return cachedReads.cached(call, options, query);
+  public ReadOptions cached(ApiRequest request, ReadOptions options, Object query) {
+    return cachedReads.cached(request, options, query);
   }
 
   /// Options for a read that behaves as if the client had sent `?cached`.
   ///
   /// @param subject distinguishes the reads of one route
-  public ReadOptions alwaysCached(ApiCall call, String subject) {
-    String key = call.route().path() + " " + subject;
-    return cachedReads.alwaysCached(call, ReadOptions.PLAIN, key, 2L * key.length());
+  public ReadOptions alwaysCached(ApiRequest request, String subject) {
+    String key = request.route().path() + " " + subject;
+    return cachedReads.alwaysCached(request, ReadOptions.PLAIN, key, 2L * key.length());
   }
 
   /// The actual wait of a blocking query, with a random extra.
@@ -187,32 +188,32 @@ public final class ReadHandler {
   }
 
   /// Runs the step when the state is as recent as the client requires, which may be immediately.
-  public void afterBarrier(ApiCall call, ReadOptions options, Runnable step) {
-    afterBarrier(call, options, _ -> step.run());
+  public void afterBarrier(ApiRequest request, ReadOptions options, Runnable step) {
+    afterBarrier(request, options, _ -> step.run());
   }
 
   /// Runs the step when the state is as recent as the client requires. If there is no leader and
   /// the client accepts cached responses, the step runs with options that say so.
-  public void afterBarrier(ApiCall call, ReadOptions options, Consumer<ReadOptions> step) {
+  public void afterBarrier(ApiRequest request, ReadOptions options, Consumer<ReadOptions> step) {
     if (allowsMissingLeader(options) && !contact.get().knownLeader()) {
       step.accept(options.withoutLeader());
       return;
     }
-    CompletableFuture<Void> barrier = call.api().operations().barrier(options.consistency());
+    CompletableFuture<Void> barrier = request.api().operations().barrier(options.consistency());
     if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
       current(options, step);
       return;
     }
-    call.follow(
+    request.follow(
         barrier.handle((_, failure) -> Optional.ofNullable(failure)),
         failure -> {
           if (failure.isEmpty()) {
-            call.authorize(); // tokens and policies may have changed in the meantime
+            request.authorize(); // tokens and policies may have changed in the meantime
             current(options, step);
           } else if (allowsMissingLeader(options) && isLeaderMissing(failure.get())) {
             step.accept(options.withoutLeader());
           } else {
-            call.fail(failure.get());
+            request.fail(failure.get());
           }
         });
   }
@@ -239,41 +240,43 @@ public final class ReadHandler {
 
   /// @param again prepares the read for the caller's current permissions
   private <T> void evaluate(
-      ApiCall call,
+      ApiRequest request,
       ReadOptions options,
       PreparedRead<ReadResult<T>> read,
       Supplier<PreparedRead<ReadResult<T>>> again) {
     if (options.blocks()) {
-      var parked = new BlockedRead<T>(this, call, options);
+      var parked = new BlockedRead<T>(this, request, options);
       parked.ask(read, times.nanos(options.maxWait()));
-      if (call.isAuthenticated()) {
-        parked.watchPermissions(call, again);
+      if (request.isAuthenticated()) {
+        parked.watchPermissions(request, again);
       }
       return;
     }
     Indexed<ReadResult<T>> result;
     try {
-      result = evaluate(call, read, read.pin(), Place.EVENT_LOOP);
+      result = evaluate(request, read, read.pin(), Place.EVENT_LOOP);
     } catch (RowMeter.Exceeded isLong) {
-      Caller caller = call.caller();
+      Caller caller = request.caller();
       var pending =
           new LongRead<T>(
-              call, found -> sendIfStillPermitted(call, options, caller, found), call::fail);
-      evaluateLater(call, read, read::pin, pending);
-      call.exchange().setPending(pending);
+              request,
+              found -> sendIfStillPermitted(request, options, caller, found),
+              request::fail);
+      evaluateLater(request, read, read::pin, pending);
+      request.exchange().setPending(pending);
       return;
     }
-    send(call, call.route(), options, result);
+    send(request, request.route(), options, result);
   }
 
   /// The result is from a later state than the permissions that it was filtered with.
   private <T> void sendIfStillPermitted(
-      ApiCall call, ReadOptions options, Caller caller, Indexed<ReadResult<T>> result) {
-    call.authorize();
-    if (call.caller().hasSamePermissionsAs(caller)) {
-      send(call, call.route(), options, result);
+      ApiRequest request, ReadOptions options, Caller caller, Indexed<ReadResult<T>> result) {
+    request.authorize();
+    if (request.caller().hasSamePermissionsAs(caller)) {
+      send(request, request.route(), options, result);
     } else {
-      call.answerHere();
+      request.answerHere();
     }
   }
 
@@ -281,19 +284,20 @@ public final class ReadHandler {
   ///
   /// @throws ApiException if too many are waiting for that
   <T> void evaluateLater(
-      ApiCall call,
+      ApiRequest request,
       PreparedRead<ReadResult<T>> read,
       Supplier<PreparedRead.Pinned<ReadResult<T>>> state,
       LongRead<T> pending) {
-    call.api()
+    request
+        .api()
         .operations()
         .evaluateLater(
-            queryBytes(call),
-            () -> pending.run(() -> evaluate(call, read, state.get(), Place.OWN_THREAD)));
+            queryBytes(request),
+            () -> pending.run(() -> evaluate(request, read, state.get(), Place.OWN_THREAD)));
   }
 
   <T> Indexed<ReadResult<T>> evaluate(
-      ApiCall call,
+      ApiRequest request,
       PreparedRead<ReadResult<T>> read,
       PreparedRead.Pinned<ReadResult<T>> state,
       Place place) {
@@ -302,23 +306,23 @@ public final class ReadHandler {
         ? state.evaluate(place)
         : responseCache.get(
             read,
-            queryBytes(call),
+            queryBytes(request),
             version,
-            call.exchange().allocator(),
+            request.exchange().allocator(),
             () -> state.evaluate(place));
   }
 
   private <T> void send(
-      ApiCall call, Route route, ReadOptions options, Indexed<ReadResult<T>> result) {
+      ApiRequest request, Route route, ReadOptions options, Indexed<ReadResult<T>> result) {
     ReadResult<T> found = result.value();
     Response reply =
         head(
-            call.reply(found.status()),
+            request.reply(found.status()),
             route,
             options,
             result,
-            found.isFiltered() && call.hasToken());
-    call.send(found.addTo(reply, call.exchange().allocator()));
+            found.isFiltered() && request.hasToken());
+    request.send(found.addTo(reply, request.exchange().allocator()));
   }
 
   /// Adds the headers of a read's response.

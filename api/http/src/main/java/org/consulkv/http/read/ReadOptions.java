@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -40,12 +40,12 @@ public record ReadOptions(
   ///
   /// @throws ApiException if a parameter or `Cache-Control` is malformed, or two parameters
   ///   contradict each other
-  public static ReadOptions of(ApiCall call) {
-    String cacheControl = call.header(HttpHeaderNames.CACHE_CONTROL);
+  public static ReadOptions of(ApiRequest request) {
+    String cacheControl = request.header(HttpHeaderNames.CACHE_CONTROL);
     if (!cacheControl.isEmpty()) {
       var _ = CacheControl.of(cacheControl);
     }
-    return of(call.query());
+    return of(request.query());
   }
 
   /// Reads the parameters of a request.
@@ -65,7 +65,7 @@ public record ReadOptions(
       return 0;
     }
     if (!GoNumberParser.isUnsigned(text)) {
-      throw ApiCall.badRequest("Invalid index");
+      throw ApiRequest.badRequest("Invalid index");
     }
     long index = Long.parseUnsignedLong(text);
     return index < 0 ? Long.MAX_VALUE : index;
@@ -79,7 +79,7 @@ public record ReadOptions(
     try {
       return GoDuration.parse(text);
     } catch (IllegalArgumentException e) {
-      throw ApiCall.badRequest("Invalid wait time");
+      throw ApiRequest.badRequest("Invalid wait time");
     }
   }
 
@@ -90,7 +90,7 @@ public record ReadOptions(
     try {
       return Optional.of(GoDuration.parse(text));
     } catch (IllegalArgumentException e) {
-      throw ApiCall.badRequest("Invalid max_stale value " + Quoting.go(text));
+      throw ApiRequest.badRequest("Invalid max_stale value " + Quoting.go(text));
     }
   }
 
@@ -98,10 +98,11 @@ public record ReadOptions(
     boolean stale = bounded || query.has("stale");
     boolean consistent = query.has("consistent");
     if (stale && consistent) {
-      throw ApiCall.badRequest("Cannot specify ?stale with ?consistent, conflicting semantics.");
+      throw ApiRequest.badRequest("Cannot specify ?stale with ?consistent, conflicting semantics.");
     }
     if (consistent && query.has("cached")) {
-      throw ApiCall.badRequest("Cannot specify ?cached with ?consistent, conflicting semantics.");
+      throw ApiRequest.badRequest(
+          "Cannot specify ?cached with ?consistent, conflicting semantics.");
     }
     return stale ? Consistency.STALE : consistent ? Consistency.CONSISTENT : Consistency.DEFAULT;
   }

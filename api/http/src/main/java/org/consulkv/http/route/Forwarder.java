@@ -14,19 +14,19 @@ public interface Forwarder {
   boolean knows(String datacenter);
 
   /// Forwards the request to the leader, or answers it if this server has become the leader.
-  void toLeader(ApiCall call);
+  void toLeader(ApiRequest request);
 
   /// Forwards a read to the leader, or answers it here if the first attempt fails.
-  void preferLeader(ApiCall call);
+  void preferLeader(ApiRequest request);
 
   /// Forwards the request to any server of this datacenter.
-  void toServer(ApiCall call);
+  void toServer(ApiRequest request);
 
   /// Forwards the request to any server of another datacenter.
-  void toDatacenter(ApiCall call, String datacenter);
+  void toDatacenter(ApiRequest request, String datacenter);
 
   /// Schedules a retry of a request that failed because there is no leader.
   ///
   /// @return false if the request cannot be retried, or `rpc_hold_timeout` has passed
-  boolean retry(ApiCall call);
+  boolean retry(ApiRequest request);
 }

@@ -13,7 +13,7 @@ import org.consulkv.server.engine.permission.Resource;
 /// @param needs the permission in the words of rules (`operator:read`), for the OpenAPI document;
 ///   empty if it depends on the body or on stored data
 /// @param permission is required before the endpoint is called
-public record Guard(Kind kind, String needs, Function<ApiCall, Permission> permission) {
+public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> permission) {
   /// The treatment of callers without permissions.
   public enum Kind {
     /// They are served, whatever token they send.
@@ -44,23 +44,23 @@ public record Guard(Kind kind, String needs, Function<ApiCall, Permission> permi
   }
 
   /// Requires a permission that follows from the path and the parameters.
-  public static Guard of(String needs, Function<ApiCall, Permission> permission) {
+  public static Guard of(String needs, Function<ApiRequest, Permission> permission) {
     return new Guard(Kind.REQUIRED, needs, permission);
   }
 
   /// Requires access to the resource that is named by the rest of the path, if it has names.
   public static Guard on(Resource resource, Access access) {
-    return on(resource, access, ApiCall::restText);
+    return on(resource, access, ApiRequest::restText);
   }
 
   /// Requires access to the resource with a name from the request.
-  public static Guard on(Resource resource, Access access, Function<ApiCall, String> name) {
+  public static Guard on(Resource resource, Access access, Function<ApiRequest, String> name) {
     return of(
         resource.word() + ":" + access.word(),
-        call -> Permission.of(resource, access, name.apply(call)));
+        request -> Permission.of(resource, access, name.apply(request)));
   }
 
   private static Guard ofOwnNode(Resource resource, Access access) {
-    return on(resource, access, call -> call.api().config().nodeName());
+    return on(resource, access, request -> request.api().config().nodeName());
   }
 }

@@ -26,8 +26,9 @@ public final class RequestBudget {
 
   private RequestBudget() {}
 
-  public static boolean isLarge(ApiCall call) {
-    return call.target().length() + call.exchange().bodyLength() > HttpLimits.SMALL_REQUEST_BYTES;
+  public static boolean isLarge(ApiRequest request) {
+    return request.target().length() + request.exchange().bodyLength()
+        > HttpLimits.SMALL_REQUEST_BYTES;
   }
 
   /// Checks the token of a large request before its body is buffered or forwarded. If this agent
@@ -35,12 +36,12 @@ public final class RequestBudget {
   /// [#authorize].
   ///
   /// @return fails with an [ApiException] if the caller is known to have no permission
-  public static CompletableFuture<Void> admitLarge(ApiCall call, Guard guard) {
-    Authenticator access = call.api().access();
-    String secret = call.effectiveToken();
+  public static CompletableFuture<Void> admitLarge(ApiRequest request, Guard guard) {
+    Authenticator access = request.api().access();
+    String secret = request.effectiveToken();
     if (!access.isEnabled()
         || guard.kind() == Guard.Kind.OPEN
-        || (!secret.isEmpty() && call.api().routing().leavesDatacenter(call))
+        || (!secret.isEmpty() && request.api().routing().leavesDatacenter(request))
         || isKnownToHavePermission(access, secret)) {
       return GRANTED;
     }
@@ -56,12 +57,12 @@ public final class RequestBudget {
 
   /// Completes with whether the caller has any permission, and never fails. Asks a server about a
   /// token that is not known here: a request that is forwarded would not do that.
-  public static CompletableFuture<Boolean> hasAnyPermission(ApiCall call) {
-    Authenticator access = call.api().access();
-    if (!access.isEnabled() || call.parseQuery() != null) {
+  public static CompletableFuture<Boolean> hasAnyPermission(ApiRequest request) {
+    Authenticator access = request.api().access();
+    if (!access.isEnabled() || request.parseQuery() != null) {
       return CompletableFuture.completedFuture(!access.isEnabled());
     }
-    String secret = call.effectiveToken();
+    String secret = request.effectiveToken();
     try {
       return CompletableFuture.completedFuture(
           access.authenticate(secret, AuditTrail.NONE).hasAnyPermission());
@@ -75,14 +76,14 @@ public final class RequestBudget {
 
   /// Completes with whether this agent knows that the caller passes the route's [Guard], and never
   /// fails.
-  public static CompletableFuture<Boolean> passesGuard(ApiCall call) {
-    Authenticator access = call.api().access();
+  public static CompletableFuture<Boolean> passesGuard(ApiRequest request) {
+    Authenticator access = request.api().access();
     if (!access.isEnabled()) {
       return CompletableFuture.completedFuture(true);
     }
-    String secret = call.effectiveToken();
-    Permission needed = call.guard().permission().apply(call);
-    return hasAnyPermission(call)
+    String secret = request.effectiveToken();
+    Permission needed = request.guard().permission().apply(request);
+    return hasAnyPermission(request)
         .thenApply(any -> any && access.authenticate(secret, AuditTrail.NONE).has(needed))
         .exceptionally(_ -> false); // the agent that executes the request reports the error
   }
@@ -96,8 +97,8 @@ public final class RequestBudget {
   }
 
   /// @throws ApiException if the request is too large for its caller
-  static void authorize(ApiCall call, Caller caller) {
-    refuseIf(isLarge(call) && !caller.hasAnyPermission());
+  static void authorize(ApiRequest request, Caller caller) {
+    refuseIf(isLarge(request) && !caller.hasAnyPermission());
   }
 
   private static void refuseIf(boolean exceeded) {
@@ -113,17 +114,17 @@ public final class RequestBudget {
     }
   }
 
-  /// As [ApiCall#rawBody(String)]. The name is empty if no setting changes the limit.
-  static byte[] rawBody(ApiCall call, String limitName) {
-    long length = call.exchange().bodyLength();
-    byte[] body = call.exchange().body();
-    if (length > call.bodyLimit() || body.length != length) {
+  /// As [ApiRequest#rawBody(String)]. The name is empty if no setting changes the limit.
+  static byte[] rawBody(ApiRequest request, String limitName) {
+    long length = request.exchange().bodyLength();
+    byte[] body = request.exchange().body();
+    if (length > request.bodyLimit() || body.length != length) {
       throw new ApiException(
           ErrorKind.TOO_LARGE,
           "Request body("
               + length
               + " bytes) too large, max size: "
-              + call.bodyLimit()
+              + request.bodyLimit()
               + " bytes."
               + (limitName.isEmpty()
                   ? ""
@@ -132,19 +133,19 @@ public final class RequestBudget {
     return body;
   }
 
-  /// As [ApiCall#body(String)].
-  static byte[] body(ApiCall call, String limitName) {
-    byte[] body = rawBody(call, limitName);
+  /// As [ApiRequest#body(String)].
+  static byte[] body(ApiRequest request, String limitName) {
+    byte[] body = rawBody(request, limitName);
     int values = JsonReader.countValues(body);
-    if (values > SMALL_VALUES && call.api().access().isEnabled()) {
-      if (!call.isAuthenticated()) {
+    if (values > SMALL_VALUES && request.api().access().isEnabled()) {
+      if (!request.isAuthenticated()) {
         throw new ApiException(
             ErrorKind.TOO_LARGE, "Request body has more than " + SMALL_VALUES + " JSON values");
       }
-      refuseIf(!call.caller().hasAnyPermission());
+      refuseIf(!request.caller().hasAnyPermission());
     }
     long built = Math.min(values, JsonReader.MAX_VALUES);
-    if (!call.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {
+    if (!request.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");
     }

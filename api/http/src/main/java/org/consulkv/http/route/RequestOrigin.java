@@ -28,8 +28,9 @@ public record RequestOrigin(
   }
 
   /// The origin of a request that this agent forwards.
-  public static RequestOrigin of(ApiCall call, boolean onlyLeader) {
-    return call.origin()
+  public static RequestOrigin of(ApiRequest request, boolean onlyLeader) {
+    return request
+        .origin()
         .map(from ->
             new RequestOrigin(
                 from.node(),
@@ -40,12 +41,12 @@ public record RequestOrigin(
                 from.datacenter()))
         .orElseGet(() ->
             new RequestOrigin(
-                call.nodeName(),
-                call.clientIp(),
-                call.settings(),
+                request.nodeName(),
+                request.clientIp(),
+                request.settings(),
                 onlyLeader,
                 1,
-                call.agentDatacenter()));
+                request.agentDatacenter()));
   }
 
   /// Replaces the node and datacenter that a caller claims by those that it may act for. Every

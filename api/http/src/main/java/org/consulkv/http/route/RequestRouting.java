@@ -32,56 +32,56 @@ public final class RequestRouting {
   /// Forwards the request if another agent has to answer it.
   ///
   /// @return false if this agent answers it
-  public boolean forwards(ApiCall call) {
-    Route.Scope scope = call.scope();
+  public boolean forwards(ApiRequest request) {
+    Route.Scope scope = request.scope();
     if (scope == Route.Scope.AGENT) {
       return false;
     }
-    String requested = requestedDatacenter(call);
+    String requested = requestedDatacenter(request);
     boolean isRemote = !requested.isEmpty() && !requested.equals(datacenter);
     if (!forwarder.isServer()) {
-      return forwardsFromClient(call, scope, isRemote);
+      return forwardsFromClient(request, scope, isRemote);
     }
     if (isRemote) {
-      return forwarder.knows(requested) && forwardsToDatacenter(call, requested);
+      return forwarder.knows(requested) && forwardsToDatacenter(request, requested);
     }
     if (scope == Route.Scope.SERVER
-        && call.api().operations().prefersLeader()
-        && !call.route().has(Route.Trait.DESCRIBES_SERVER)) {
-      forwarder.preferLeader(call);
+        && request.api().operations().prefersLeader()
+        && !request.route().has(Route.Trait.DESCRIBES_SERVER)) {
+      forwarder.preferLeader(request);
       return true;
     }
-    return scope == Route.Scope.LEADER && forwardsToLeader(call);
+    return scope == Route.Scope.LEADER && forwardsToLeader(request);
   }
 
   /// Forwards a request from this server to the leader.
   ///
   /// @return false if this server is the leader
-  public boolean forwardsToLeader(ApiCall call) {
+  public boolean forwardsToLeader(ApiRequest request) {
     if (forwarder.leads()) {
       return false;
     }
-    forwarder.toLeader(call);
+    forwarder.toLeader(request);
     return true;
   }
 
   /// Client agents forward to a server, which forwards to other datacenters and to the leader.
-  private boolean forwardsFromClient(ApiCall call, Route.Scope scope, boolean isRemote) {
+  private boolean forwardsFromClient(ApiRequest request, Route.Scope scope, boolean isRemote) {
     if (scope == Route.Scope.DATACENTER && !isRemote) {
       return false;
     }
-    forwarder.toServer(call);
+    forwarder.toServer(request);
     return true;
   }
 
-  private boolean forwardsToDatacenter(ApiCall call, String requested) {
-    forwarder.toDatacenter(call, requested);
+  private boolean forwardsToDatacenter(ApiRequest request, String requested) {
+    forwarder.toDatacenter(request, requested);
     return true;
   }
 
   /// Forwards a request whose body names another datacenter.
-  void forwardTo(ApiCall call, RemoteDatacenterException remote) {
-    forwarder.toDatacenter(call, remote.datacenter);
+  void forwardTo(ApiRequest request, RemoteDatacenterException remote) {
+    forwarder.toDatacenter(request, remote.datacenter);
   }
 
   /// Whether this is the primary datacenter.
@@ -91,43 +91,43 @@ public final class RequestRouting {
 
   /// Makes the primary datacenter answer all requests to an endpoint.
   public Route.Endpoint inPrimary(Route.Endpoint endpoint) {
-    return isPrimary() ? endpoint : call -> forwardToPrimary(call, primaryDatacenter);
+    return isPrimary() ? endpoint : request -> forwardToPrimary(request, primaryDatacenter);
   }
 
   /// Forwards a request for this datacenter to the primary one, which owns the data.
-  public void forwardToPrimary(ApiCall call, String primary) {
-    require(call);
-    call.redirectTo(primary);
-    forwarder.toDatacenter(call, primary);
+  public void forwardToPrimary(ApiRequest request, String primary) {
+    require(request);
+    request.redirectTo(primary);
+    forwarder.toDatacenter(request, primary);
   }
 
   /// Schedules a retry of a request that failed because there is no leader, or forwards a read that
   /// this server cannot serve.
   ///
   /// @return false if it may not be retried, or `rpc_hold_timeout` has passed
-  boolean scheduleRetry(ApiCall call, ApiException error) {
-    if (call.scope() == Route.Scope.SERVER && forwarder.isServer()) {
-      return (error instanceof UnusableStateException || call.api().operations().prefersLeader())
-          && !call.route().has(Route.Trait.DESCRIBES_SERVER)
-          && forwardsToLeader(call);
+  boolean scheduleRetry(ApiRequest request, ApiException error) {
+    if (request.scope() == Route.Scope.SERVER && forwarder.isServer()) {
+      return (error instanceof UnusableStateException || request.api().operations().prefersLeader())
+          && !request.route().has(Route.Trait.DESCRIBES_SERVER)
+          && forwardsToLeader(request);
     }
-    return call.scope() == Route.Scope.LEADER && forwarder.retry(call);
+    return request.scope() == Route.Scope.LEADER && forwarder.retry(request);
   }
 
   /// Whether this agent may be able to answer after it has asked other servers about the token.
-  boolean needsTokenRefresh(ApiCall call, ApiException error) {
+  boolean needsTokenRefresh(ApiRequest request, ApiException error) {
     if (error instanceof UnusableStateException) {
-      return call.scope() != Route.Scope.SERVER
-          || call.route().has(Route.Trait.DESCRIBES_SERVER)
-          || call.api().operations().hasValidState();
+      return request.scope() != Route.Scope.SERVER
+          || request.route().has(Route.Trait.DESCRIBES_SERVER)
+          || request.api().operations().hasValidState();
     }
     return error.kind() == ErrorKind.FORBIDDEN;
   }
 
   /// Whether the request may be forwarded to another datacenter, which has tokens of its own.
-  boolean leavesDatacenter(ApiCall call) {
-    String requested = requestedDatacenter(call);
-    return call.scope() != Route.Scope.AGENT
+  boolean leavesDatacenter(ApiRequest request) {
+    String requested = requestedDatacenter(request);
+    return request.scope() != Route.Scope.AGENT
         && !requested.isEmpty()
         && !requested.equals(datacenter)
         && (!forwarder.isServer() || forwarder.knows(requested));
@@ -152,15 +152,15 @@ public final class RequestRouting {
   }
 
   /// Checks the datacenter in the request's parameters.
-  public void require(ApiCall call) {
-    require(requestedDatacenter(call));
+  public void require(ApiRequest request) {
+    require(requestedDatacenter(request));
   }
 
-  private static String requestedDatacenter(ApiCall call) {
-    if (call.query().isEmpty()) {
+  private static String requestedDatacenter(ApiRequest request) {
+    if (request.query().isEmpty()) {
       return "";
     }
-    String dc = call.query().first("dc");
-    return dc.isEmpty() ? call.query().first("datacenter") : dc;
+    String dc = request.query().first("dc");
+    return dc.isEmpty() ? request.query().first("datacenter") : dc;
   }
 }

@@ -227,6 +227,6 @@ public final class Route {
     /// Called on the connection's event loop: must not block.
     ///
     /// @throws org.consulkv.server.engine.error.ApiException if the request is refused
-    void answer(ApiCall call);
+    void answer(ApiRequest request);
   }
 }

@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the connection's event loop.
 public final class TokenWatch {
-  private final ApiCall call;
+  private final ApiRequest request;
   private final Runnable onChange;
   private @Nullable Caller watched;
   private @Nullable Watch watch;
   private boolean cancelled;
 
   /// @param onChange runs at most once, and must authorize the request again
-  public TokenWatch(ApiCall call, Runnable onChange) {
-    this.call = call;
+  public TokenWatch(ApiRequest request, Runnable onChange) {
+    this.request = request;
     this.onChange = onChange;
   }
 
   public void start() {
-    if (call.api().access().isEnabled()) {
+    if (request.api().access().isEnabled()) {
       // A route that needs no permission has not resolved the token.
-      if (call.isAuthenticated()) {
-        watch(call.caller());
+      if (request.isAuthenticated()) {
+        watch(request.caller());
       } else {
         check();
       }
@@ -36,7 +36,7 @@ public final class TokenWatch {
 
   private void watch(Caller caller) {
     watched = caller;
-    watch = caller.onChange(() -> call.exchange().loop().execute(this::check));
+    watch = caller.onChange(() -> request.exchange().loop().execute(this::check));
   }
 
   private void check() {
@@ -45,7 +45,7 @@ public final class TokenWatch {
     }
     Caller current;
     try {
-      current = call.api().access().authenticate(call.effectiveToken(), AuditTrail.NONE);
+      current = request.api().access().authenticate(request.effectiveToken(), AuditTrail.NONE);
     } catch (ApiException e) {
       onChange.run(); // its authorization reports the error
       return;

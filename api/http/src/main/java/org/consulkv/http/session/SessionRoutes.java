@@ -3,7 +3,7 @@ package org.consulkv.http.session;
 import java.util.List;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -39,54 +39,54 @@ public final class SessionRoutes {
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REFUSES_NAMESPACES));
   }
 
-  private void create(ApiCall call) {
-    NewSession session = call.decode(bytes -> SessionJson.request(bytes, call.nodeName()));
-    call.run(
+  private void create(ApiRequest request) {
+    NewSession session = request.decode(bytes -> SessionJson.request(bytes, request.nodeName()));
+    request.run(
         new SessionOperations.Create(session),
         id ->
-            call.json(json -> {
+            request.json(json -> {
               json.writeStartObject();
               json.writeStringField("ID", id.text());
               json.writeEndObject();
             }));
   }
 
-  private void destroy(ApiCall call) {
-    call.run(
-        new SessionOperations.Destroy(required(call, "Missing session")),
-        _ -> call.json(json -> json.writeBoolean(true)));
+  private void destroy(ApiRequest request) {
+    request.run(
+        new SessionOperations.Destroy(required(request, "Missing session")),
+        _ -> request.json(json -> json.writeBoolean(true)));
   }
 
-  private void renew(ApiCall call) {
-    call.run(
-        new SessionOperations.Renew(required(call, "Missing session")),
-        session -> call.json(json -> SessionJson.SESSION.list().write(json, List.of(session))));
+  private void renew(ApiRequest request) {
+    request.run(
+        new SessionOperations.Renew(required(request, "Missing session")),
+        session -> request.json(json -> SessionJson.SESSION.list().write(json, List.of(session))));
   }
 
-  private void info(ApiCall call) {
+  private void info(ApiRequest request) {
     reading.answer(
-        call,
-        reading.options(call),
-        new SessionOperations.Get(required(call, "Missing session")),
+        request,
+        reading.options(request),
+        new SessionOperations.Get(required(request, "Missing session")),
         LIST);
   }
 
-  private void node(ApiCall call) {
+  private void node(ApiRequest request) {
     reading.answer(
-        call,
-        reading.options(call),
-        new SessionOperations.OfNode(required(call, "Missing node name")),
+        request,
+        reading.options(request),
+        new SessionOperations.OfNode(required(request, "Missing node name")),
         LIST);
   }
 
-  private void list(ApiCall call) {
-    reading.answer(call, new SessionOperations.All(), LIST);
+  private void list(ApiRequest request) {
+    reading.answer(request, new SessionOperations.All(), LIST);
   }
 
-  private static String required(ApiCall call, String error) {
-    String rest = call.restText();
+  private static String required(ApiRequest request, String error) {
+    String rest = request.restText();
     if (rest.isEmpty()) {
-      throw ApiCall.badRequest(error);
+      throw ApiRequest.badRequest(error);
     }
     return rest;
   }

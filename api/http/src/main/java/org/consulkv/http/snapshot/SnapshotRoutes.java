@@ -13,7 +13,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -54,18 +54,19 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .answeredBy(Route.Scope.LEADER);
   }
 
-  private static void schedule(ApiCall call) {
-    call.respond(new ScheduleStatus.Get(), ScheduleStatus.JSON);
+  private static void schedule(ApiRequest request) {
+    request.respond(new ScheduleStatus.Get(), ScheduleStatus.JSON);
   }
 
-  private void save(ApiCall call) {
+  private void save(ApiRequest request) {
     // The only parameter of reads that this endpoint supports is `stale`; others are ignored.
-    Consistency consistency = call.query().has("stale") ? Consistency.STALE : Consistency.DEFAULT;
+    Consistency consistency =
+        request.query().has("stale") ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
-    var save = new SnapshotOperations.Save(target(call.query().first("format")));
-    call.api().routing().require(call);
+    var save = new SnapshotOperations.Save(target(request.query().first("format")));
+    request.api().routing().require(request);
     reading.afterBarrier(
-        call, options, () -> call.run(save, export -> send(call, options, export)));
+        request, options, () -> request.run(save, export -> send(request, options, export)));
   }
 
   private static Optional<ConsulExport.Target> target(String format) {
@@ -74,7 +75,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     }
     Matcher parts = CONSUL_FORMAT.matcher(format);
     if (!parts.matches()) {
-      throw ApiCall.badRequest("format must be native or consul");
+      throw ApiRequest.badRequest("format must be native or consul");
     }
     int minor =
         parts.group(1) == null
@@ -83,37 +84,37 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     return Optional.of(new ConsulExport.Target(minor, parts.group(2) != null));
   }
 
-  private void send(ApiCall call, ReadOptions options, SnapshotOperations.Export export) {
-    Response reply = call.reply(200).header(Response.CONTENT_TYPE, "application/x-gzip");
+  private void send(ApiRequest request, ReadOptions options, SnapshotOperations.Export export) {
+    Response reply = request.reply(200).header(Response.CONTENT_TYPE, "application/x-gzip");
     if (!export.omitted().isEmpty()) {
       var lines = new StringJoiner(" | ");
       export.omitted().forEach((what, count) -> lines.add(count + " " + what));
       reply.header(OMITTED, lines.toString());
     }
     reading.queryHeaders(reply, options, export.archive().meta().index());
-    call.send(reply.longBody(export.archive()::writeTo).uncompressed());
+    request.send(reply.longBody(export.archive()::writeTo).uncompressed());
   }
 
-  private static boolean flag(ApiCall call, String name) {
-    return switch (call.query().value(name).orElse("false")) {
+  private static boolean flag(ApiRequest request, String name) {
+    return switch (request.query().value(name).orElse("false")) {
       case "", "true" -> true;
       case "false" -> false;
-      default -> throw ApiCall.badRequest(name + " must be true or false");
+      default -> throw ApiRequest.badRequest(name + " must be true or false");
     };
   }
 
-  private void restore(ApiCall call) {
-    boolean force = flag(call, "force");
-    call.run(new SnapshotOperations.Restore(archive(call), spool, force), _ -> call.ok());
+  private void restore(ApiRequest request) {
+    boolean force = flag(request, "force");
+    request.run(new SnapshotOperations.Restore(archive(request), spool, force), _ -> request.ok());
   }
 
-  private void follow(ApiCall call) {
-    boolean overwrite = flag(call, "overwrite");
-    call.respond(new SnapshotOperations.Follow(archive(call), spool, overwrite), REPORT);
+  private void follow(ApiRequest request) {
+    boolean overwrite = flag(request, "overwrite");
+    request.respond(new SnapshotOperations.Follow(archive(request), spool, overwrite), REPORT);
   }
 
-  private static InputStream archive(ApiCall call) {
-    call.api().routing().require(call);
-    return call.exchange().bodyStream();
+  private static InputStream archive(ApiRequest request) {
+    request.api().routing().require(request);
+    return request.exchange().bodyStream();
   }
 }

@@ -22,9 +22,9 @@ public final class StatusRoutes {
   }
 
   private static <R> Route.Endpoint of(Action<R> action, JsonType<R> type) {
-    return call -> {
-      ReadOptions _ = ReadOptions.of(call); // refuses contradictory parameters
-      call.respond(action, type);
+    return request -> {
+      ReadOptions _ = ReadOptions.of(request); // refuses contradictory parameters
+      request.respond(action, type);
     };
   }
 }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.keyvalue.kv.ChangeId;
@@ -31,34 +31,34 @@ public final class ChangeFeeds {
   }
 
   /// Whether a request to `/v1/kv` is a poll.
-  public static boolean isPoll(ApiCall call) {
-    return call.query().has(ChangePoll.AFTER) && ChangeStream.isRequested(call);
+  public static boolean isPoll(ApiRequest request) {
+    return request.query().has(ChangePoll.AFTER) && ChangeStream.isRequested(request);
   }
 
   /// Answers a poll, now or after the next change.
   ///
   /// @param passing whether the stream has only the keys whose checks pass
-  public void answer(ApiCall call, ReadOptions options, boolean passing) {
-    call.api().routing().require(call);
-    ChangeId after = ChangeId.parse(call.query().first(ChangePoll.AFTER), ChangePoll.AFTER);
+  public void answer(ApiRequest request, ReadOptions options, boolean passing) {
+    request.api().routing().require(request);
+    ChangeId after = ChangeId.parse(request.query().first(ChangePoll.AFTER), ChangePoll.AFTER);
     // Even for a stale read, a server that is behind the client has to catch up first.
-    boolean isBehind = after.index() > call.api().operations().index();
+    boolean isBehind = after.index() > request.api().operations().index();
     if (passing) {
       reading.answer(
-          call,
+          request,
           new ReadOptions(
               isBehind ? Consistency.DEFAULT : options.consistency(),
               options.blocks() ? PassingChanges.UNCHANGED : 0,
               options.maxWait()),
-          new PassingChanges(new Key(call.rest()), after.scope(), passingSets),
-          new PassingFormat(ChangePoll.formatOf(call)));
+          new PassingChanges(new Key(request.rest()), after.scope(), passingSets),
+          new PassingFormat(ChangePoll.formatOf(request)));
       return;
     }
     long waitNanos = options.blocks() ? reading.waitNanos(options.maxWait()) : 0;
     reading.afterBarrier(
-        call,
+        request,
         isBehind ? ReadOptions.PLAIN : options,
-        () -> new ChangePoll(this, call, after, !options.blocks()).start(waitNanos));
+        () -> new ChangePoll(this, request, after, !options.blocks()).start(waitNanos));
   }
 
   /// Adds a poll that has these changes to the feed of its audience.

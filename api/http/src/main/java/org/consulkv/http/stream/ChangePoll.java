@@ -10,7 +10,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.Waiter;
 import org.consulkv.server.engine.error.ApiException;
@@ -42,7 +42,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
 
   private final ChangeFeeds feeds;
 
-  private final ApiCall call;
+  private final ApiRequest request;
   private final Key prefix;
   private final boolean isFirst;
   private final EventFormat format;
@@ -60,22 +60,23 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   private @Nullable Watch permissions;
 
   /// @param isFirst whether the poll begins a stream, or resumes it after a failure
-  ChangePoll(ChangeFeeds feeds, ApiCall call, ChangeId after, boolean isFirst) {
+  ChangePoll(ChangeFeeds feeds, ApiRequest request, ChangeId after, boolean isFirst) {
     this.feeds = feeds;
 
-    this.call = call;
+    this.request = request;
     this.after = after;
     this.isFirst = isFirst;
-    caller = call.caller();
-    prefix = new Key(call.rest());
-    format = formatOf(call);
+    caller = request.caller();
+    prefix = new Key(request.rest());
+    format = formatOf(request);
     localStream =
-        call.exchange() instanceof PollExchange poll && poll.owner() instanceof ChangeStream stream
+        request.exchange() instanceof PollExchange poll
+                && poll.owner() instanceof ChangeStream stream
             ? stream
             : null;
   }
 
-  static EventFormat formatOf(ApiCall poll) {
+  static EventFormat formatOf(ApiRequest poll) {
     return poll.query().first(FORMAT).equals(EventFormat.SSE.name())
         ? EventFormat.SSE
         : EventFormat.NDJSON;
@@ -83,7 +84,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
 
   /// @param waitNanos how long to wait if nothing has changed; 0 to answer at once
   void start(long waitNanos) {
-    call.run(
+    request.run(
         new KvChanges(prefix, after, isFirst),
         result -> {
           caller = result.caller();
@@ -92,7 +93,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
           if (found.changes().filter(List::isEmpty).isEmpty()) {
             respond(found);
           } else if (waitNanos == 0) {
-            call.send(head(end).body(format.heartbeat(end.text())));
+            request.send(head(end).body(format.heartbeat(end.text())));
           } else {
             after = end;
             await(found, waitNanos);
@@ -101,21 +102,23 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   }
 
   private void await(ChangeSet seen, long waitNanos) {
-    EventLoop loop = call.exchange().loop();
+    EventLoop loop = request.exchange().loop();
     reservation =
-        call.api()
+        request
+            .api()
             .operations()
             .prepare(caller, new KvChanges.Reservation(prefix))
-            .await(1, ReadHandler.queryBytes(call), this);
+            .await(1, ReadHandler.queryBytes(request), this);
     feed = feeds.subscribe(this, loop, seen, format);
     timer = loop.schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
     permissions =
-        call.isAuthenticated() ? caller.onChange(() -> loop.execute(this::answerNow)) : null;
-    call.exchange().setPending(this);
+        request.isAuthenticated() ? caller.onChange(() -> loop.execute(this::answerNow)) : null;
+    request.exchange().setPending(this);
   }
 
   private Response head(ChangeId end) {
-    return call.reply(200)
+    return request
+        .reply(200)
         .header(Response.CONTENT_TYPE, format.mediaType())
         .header(LAST_ID, end.text());
   }
@@ -123,7 +126,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   private void respond(ChangeSet found) {
     var events = new ChangeEvents(found, format);
     Response head = head(found.end());
-    call.send(
+    request.send(
         found.exceeds(HttpLimits.WHOLE_ANSWER_BYTES)
             ? head.longBody(out -> Json.write(out, false, events))
             : head.body(Json.bytes(false, events)));
@@ -142,17 +145,17 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     byte[] events = batch.events().shared();
     if (localStream == null || !localStream.offer(events, batch.endText())) {
       stopWaiting();
-      call.send(head(batch.end()).body(events));
+      request.send(head(batch.end()).body(events));
     }
   }
 
   /// The token may have expired, or the notification of its change may still be queued.
   private boolean hasSamePermissions() {
     try {
-      if (call.isAuthenticated()) {
-        call.authorize();
+      if (request.isAuthenticated()) {
+        request.authorize();
       }
-      return call.caller().hasSamePermissionsAs(caller);
+      return request.caller().hasSamePermissionsAs(caller);
     } catch (ApiException e) {
       return false; // answering the poll reports the reason
     }
@@ -177,7 +180,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   public void answerNow() {
     if (feed != null) {
       stopWaiting();
-      call.authorizeAgain(() -> start(0), call::sendError);
+      request.authorizeAgain(() -> start(0), request::sendError);
     }
   }
 
@@ -188,7 +191,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
 
   @Override
   public Executor executor() {
-    return call.exchange().loop();
+    return request.exchange().loop();
   }
 
   @Override
@@ -199,6 +202,6 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   @Override
   public void fail(RuntimeException failure) {
     stopWaiting();
-    call.sendError(failure);
+    request.sendError(failure);
   }
 }

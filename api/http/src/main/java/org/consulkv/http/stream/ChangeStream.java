@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 
 /// A stream of the changes below a key prefix. Servers answer its polls with encoded events
@@ -18,20 +18,20 @@ final class ChangeStream extends EventStream {
   private static final List<String> OTHER_RESULTS =
       List.of("keys", "at", "limit", "cursor", "count", "depth", "filter");
 
-  ChangeStream(ApiCall call, EventFormat format) {
-    super(call, format);
-    String header = call.header(LAST_EVENT_ID);
-    String index = call.query().first("index");
+  ChangeStream(ApiRequest request, EventFormat format) {
+    super(request, format);
+    String header = request.header(LAST_EVENT_ID);
+    String index = request.query().first("index");
     position =
         header.isEmpty()
             ? ChangeId.parse(index.isEmpty() ? "0" : index, "index").text()
             : ChangeId.parse(header, LAST_EVENT_ID).text();
   }
 
-  static boolean isRequested(ApiCall call) {
-    return call.route().path().equals("/v1/kv/")
-        && call.query().has("recurse")
-        && OTHER_RESULTS.stream().noneMatch(call.query()::has);
+  static boolean isRequested(ApiRequest request) {
+    return request.route().path().equals("/v1/kv/")
+        && request.query().has("recurse")
+        && OTHER_RESULTS.stream().noneMatch(request.query()::has);
   }
 
   /// The value of `index` does not matter: it marks the poll as a blocking query.
@@ -40,14 +40,14 @@ final class ChangeStream extends EventStream {
     return (blocks ? "index=1&" : "")
         + (ChangePoll.AFTER + "=" + position + "&")
         + (ChangePoll.FORMAT + "=" + format.name() + "&")
-        + call.query().rawWithout(REPLACED);
+        + request.query().rawWithout(REPLACED);
   }
 
   /// A poll for passing keys reads the whole prefix, and the next one is another query, so the
   /// pause of large blocking queries does not apply.
   @Override
   boolean pausesAfterChanges() {
-    return call.query().has("passing");
+    return request.query().has("passing");
   }
 
   @Override

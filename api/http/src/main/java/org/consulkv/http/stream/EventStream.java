@@ -17,7 +17,7 @@ import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +50,7 @@ public abstract sealed class EventStream implements PendingResponse
   private static final byte[] UNBUFFERED =
       "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\n".getBytes(ISO_8859_1);
 
-  final ApiCall call;
+  final ApiRequest request;
   final EventFormat format;
 
   /// The id of the last event, or the one after which the client wants to continue.
@@ -65,10 +65,10 @@ public abstract sealed class EventStream implements PendingResponse
   private boolean transferring;
   private boolean ended;
 
-  EventStream(ApiCall call, EventFormat format) {
-    this.call = call;
+  EventStream(ApiRequest request, EventFormat format) {
+    this.request = request;
     this.format = format;
-    Duration requested = ReadOptions.maxWait(call.query().first("wait"));
+    Duration requested = ReadOptions.maxWait(request.query().first("wait"));
     wait = requested.isPositive() ? Collections.max(List.of(requested, MIN_WAIT)) : DEFAULT_WAIT;
   }
 
@@ -76,24 +76,24 @@ public abstract sealed class EventStream implements PendingResponse
   ///
   /// @return false if the request is to be answered as usual
   /// @throws ApiException if a parameter of the stream is malformed
-  public static boolean opens(ApiCall call) {
-    if (!call.methodName().equals("GET")
-        || !call.route().has(Route.Trait.BLOCKING)
-        || call.origin().isPresent()) {
+  public static boolean opens(ApiRequest request) {
+    if (!request.methodName().equals("GET")
+        || !request.route().has(Route.Trait.BLOCKING)
+        || request.origin().isPresent()) {
       return false;
     }
-    EventFormat format = EventFormat.accepted(call.header(HttpHeaderNames.ACCEPT)).orElse(null);
+    EventFormat format = EventFormat.accepted(request.header(HttpHeaderNames.ACCEPT)).orElse(null);
     if (format == null) {
       return false;
     }
-    if (call.query().has("raw")) {
-      throw ApiCall.badRequest("Cannot specify ?raw for a stream");
+    if (request.query().has("raw")) {
+      throw ApiRequest.badRequest("Cannot specify ?raw for a stream");
     }
     EventStream stream =
-        ChangeStream.isRequested(call)
-            ? new ChangeStream(call, format)
-            : new ResultStream(call, format);
-    call.exchange().setPending(stream);
+        ChangeStream.isRequested(request)
+            ? new ChangeStream(request, format)
+            : new ResultStream(request, format);
+    request.exchange().setPending(stream);
     stream.poll(false);
     return true;
   }
@@ -116,11 +116,11 @@ public abstract sealed class EventStream implements PendingResponse
 
   final void poll(boolean blocks) {
     if (!ended) {
-      poll = new PollExchange(this, call.exchange());
+      poll = new PollExchange(this, request.exchange());
       polledPosition = position;
       earliestRepeatNanos = System.nanoTime() + (blocks ? RETRY_PAUSE.toNanos() : 0);
-      String path = call.target().split("\\?", 2)[0];
-      call.readFor(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
+      String path = request.target().split("\\?", 2)[0];
+      request.readFor(path + "?wait=" + wait.toMillis() + "ms&" + parameters(blocks), poll);
     }
   }
 
@@ -137,7 +137,7 @@ public abstract sealed class EventStream implements PendingResponse
     if (nanos <= 0) {
       poll(blocks);
     } else {
-      var _ = call.exchange().loop().schedule(() -> poll(blocks), nanos, TimeUnit.NANOSECONDS);
+      var _ = request.exchange().loop().schedule(() -> poll(blocks), nanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -150,7 +150,7 @@ public abstract sealed class EventStream implements PendingResponse
       deliver(reply);
     } else if (output == null) {
       ended = true;
-      call.send(reply);
+      request.send(reply);
     } else if ((reply.status() >= 500 || reply.status() == 429) && mayRetry()) {
       reply.release();
       pollAfter(RETRY_PAUSE.toNanos(), false);
@@ -170,8 +170,8 @@ public abstract sealed class EventStream implements PendingResponse
   /// The response to the client, whose head is sent at the first call.
   final PacedResponse output() {
     if (output == null) {
-      Response head = call.reply(200).header(Response.CONTENT_TYPE, format.mediaType());
-      output = call.exchange().streamPaced(head.headerLines(UNBUFFERED));
+      Response head = request.reply(200).header(Response.CONTENT_TYPE, format.mediaType());
+      output = request.exchange().streamPaced(head.headerLines(UNBUFFERED));
     }
     return output;
   }
@@ -191,12 +191,12 @@ public abstract sealed class EventStream implements PendingResponse
         next = then;
       } catch (IOException e) {
         LOG.atDebug()
-            .addKeyValue("address", call.clientIp())
+            .addKeyValue("address", request.clientIp())
             .setCause(e)
             .log("stream was not sent completely");
       } catch (RuntimeException | OutOfMemoryError e) {
         LOG.atError()
-            .addKeyValue("address", call.clientIp())
+            .addKeyValue("address", request.clientIp())
             .setCause(e)
             .log("failed to write stream");
       } finally {
@@ -208,7 +208,8 @@ public abstract sealed class EventStream implements PendingResponse
 
   private void afterTransfer(Runnable next) {
     try {
-      call.exchange()
+      request
+          .exchange()
           .loop()
           .execute(() -> {
             transferring = false;
@@ -216,7 +217,7 @@ public abstract sealed class EventStream implements PendingResponse
           });
     } catch (RejectedExecutionException e) {
       LOG.atDebug()
-          .addKeyValue("address", call.clientIp())
+          .addKeyValue("address", request.clientIp())
           .setCause(e)
           .log("stream ended with the listener");
     }
@@ -226,7 +227,7 @@ public abstract sealed class EventStream implements PendingResponse
   final void end(int status, String message) {
     onClientDisconnected();
     if (output == null) {
-      call.send(Response.text(status, message));
+      request.send(Response.text(status, message));
     } else if (transferring) {
       output.abort();
     } else {

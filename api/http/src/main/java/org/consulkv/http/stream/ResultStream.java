@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -52,19 +52,19 @@ final class ResultStream extends EventStream {
 
   private boolean confirms;
 
-  ResultStream(ApiCall call, EventFormat format) {
-    super(call, format);
-    byHash = call.route().has(Route.Trait.BLOCKS_ON_HASH);
-    clientParameters = call.query().rawWithout(REPLACED);
-    String header = call.header(LAST_EVENT_ID);
-    position = header.isEmpty() ? call.query().first(cursorName()) : header;
+  ResultStream(ApiRequest request, EventFormat format) {
+    super(request, format);
+    byHash = request.route().has(Route.Trait.BLOCKS_ON_HASH);
+    clientParameters = request.query().rawWithout(REPLACED);
+    String header = request.header(LAST_EVENT_ID);
+    position = header.isEmpty() ? request.query().first(cursorName()) : header;
     Matcher id = ID.matcher(position);
     if (!byHash && id.matches()) {
       position = id.group(1);
       digest = id.group(2);
     }
     if (!byHash && !position.isEmpty() && !GoNumberParser.isUnsigned(position)) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Invalid "
               + (header.isEmpty() ? "index" : LAST_EVENT_ID)
               + ": must be an index, or the unchanged ID of an event of this stream");
@@ -84,7 +84,7 @@ final class ResultStream extends EventStream {
     confirms = confirmsNext;
     confirmsNext = false;
     if (confirms) {
-      return "leader&" + call.query().rawWithout(REPLACED_OR_STALE);
+      return "leader&" + request.query().rawWithout(REPLACED_OR_STALE);
     }
     return blocks ? cursorName() + "=" + position + "&" + clientParameters : clientParameters;
   }

@@ -14,7 +14,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.http.catalog.CatalogBody;
 import org.consulkv.http.kv.BindingReader;
 import org.consulkv.http.kv.KvParameters;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -41,15 +41,15 @@ final class TxnBody {
       List.of("Verb", "Key", "Value", "Flags", "Index", "Session", "TTL", "Binding");
   private static final List<String> BRANCHES = List.of("If", "Then", "Else");
 
-  private final ApiCall call;
+  private final ApiRequest request;
   private final String datacenter;
   private final long maxValueBytes;
   private final int maxOperations;
   private int bindings;
 
-  TxnBody(ApiCall call, String datacenter, long maxValueBytes, int maxOperations) {
+  TxnBody(ApiRequest request, String datacenter, long maxValueBytes, int maxOperations) {
     this.maxOperations = maxOperations;
-    this.call = call;
+    this.request = request;
     this.datacenter = datacenter;
     this.maxValueBytes = maxValueBytes;
   }
@@ -74,7 +74,7 @@ final class TxnBody {
     for (Map.Entry<String, JsonNode> branch : branches.properties()) {
       for (JsonNode operation : branch.getValue()) {
         if (operation.isNull()) {
-          throw ApiCall.badRequest("Invalid " + branch.getKey() + ": an operation is null");
+          throw ApiRequest.badRequest("Invalid " + branch.getKey() + ": an operation is null");
         }
       }
     }
@@ -83,7 +83,7 @@ final class TxnBody {
   private TxnCommand conditional(JsonObject fields, boolean details) throws JsonDecodeException {
     List<TxnOp> all = new ArrayList<>(branch(fields, "If"));
     if (!all.stream().allMatch(op -> op instanceof TxnOp.KvOp kv && kv.verb().isCheck())) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Invalid If: a condition must have a key and the verb check-index, check-session,"
               + " check-not-exists or check-lock");
     }
@@ -104,7 +104,7 @@ final class TxnBody {
     for (JsonObject element : fields.objects(name)) {
       TxnOp operation = operation(element);
       if (operation == null || operation instanceof TxnOp.UnknownVerb) {
-        throw ApiCall.badRequest(
+        throw ApiRequest.badRequest(
             "Invalid "
                 + name
                 + ": operation "
@@ -175,7 +175,7 @@ final class TxnBody {
     Optional<KvVerb> verb = KvVerb.parse(word);
     Duration ttl = fields.has("TTL") ? KvParameters.ttl("TTL", fields.text("TTL")) : Duration.ZERO;
     if (!ttl.isZero() && verb.filter(KvVerb::takesTtl).isEmpty()) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Invalid TTL: not supported by the verb "
               + Quoting.go(word)
               + "; use "
@@ -183,14 +183,15 @@ final class TxnBody {
     }
     JsonObject checks = fields.object("Binding");
     if (checks != null && verb.filter(KvVerb::takesBinding).isEmpty()) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Invalid Binding: not supported by the verb "
               + Quoting.go(word)
               + "; use "
               + Choices.list(verbs(KvVerb::takesBinding)));
     }
     if (checks == null && verb.equals(Optional.of(KvVerb.BIND))) {
-      throw ApiCall.badRequest("Missing Binding: the verb bind needs one; {} removes all checks");
+      throw ApiRequest.badRequest(
+          "Missing Binding: the verb bind needs one; {} removes all checks");
     }
     // The number of operations is checked later, but a binding compiles patterns when it is read.
     if (checks != null && ++bindings > maxOperations) {
@@ -198,7 +199,7 @@ final class TxnBody {
           ErrorKind.TOO_LARGE,
           "Transaction contains too many operations (more than " + maxOperations + ")");
     }
-    Binding binding = checks == null ? null : BindingReader.fromJson(call, checks);
+    Binding binding = checks == null ? null : BindingReader.fromJson(request, checks);
     // A missing key is reported before an unknown verb.
     return verb.isPresent() || key.encoded().isEmpty()
         ? new TxnOp.KvOp(verb.orElse(KvVerb.GET), key, value, flags, index, session, ttl, binding)

@@ -5,7 +5,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
@@ -50,59 +50,60 @@ public final class TxnRoutes {
     routes.at("/v1/txn").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes);
   }
 
-  private void put(ApiCall call) {
-    byte[] body = call.body("txn_max_req_len");
+  private void put(ApiRequest request) {
+    byte[] body = request.body("txn_max_req_len");
     TxnCommand transaction;
     try {
       transaction =
-          new TxnBody(call, datacenter, maxValueBytes, maxOperations)
-              .read(body, call.query().has("details"));
+          new TxnBody(request, datacenter, maxValueBytes, maxOperations)
+              .read(body, request.query().has("details"));
     } catch (JsonDecodeException e) {
-      throw ApiCall.badRequest("Failed to parse body: " + e.getMessage());
+      throw ApiRequest.badRequest("Failed to parse body: " + e.getMessage());
     }
     if (transaction.readOnly()) {
-      read(call, transaction);
+      read(request, transaction);
     } else {
-      write(call, transaction, body.length);
+      write(request, transaction, body.length);
     }
   }
 
-  private static void write(ApiCall call, TxnCommand transaction, long requestBytes) {
-    call.run(
+  private static void write(ApiRequest request, TxnCommand transaction, long requestBytes) {
+    request.run(
         new TxnOperations.MayExceed(HttpLimits.WHOLE_ANSWER_BYTES, transaction, requestBytes),
         isLong -> {
           if (isLong) {
             Response.requireRoom();
-            if (call.exchange().returnForStreaming()) {
+            if (request.exchange().returnForStreaming()) {
               return;
             }
           }
-          call.run(
+          request.run(
               new TxnOperations.Run(transaction),
               result ->
-                  call.json(
-                      reply(call, result),
+                  request.json(
+                      reply(request, result),
                       TxnJson.expectedBytes(result),
                       json -> TxnJson.written(json, result)));
         });
   }
 
-  private void read(ApiCall call, TxnCommand transaction) {
+  private void read(ApiRequest request, TxnCommand transaction) {
     long startNanos = System.nanoTime();
-    ReadOptions options = reading.options(call);
+    ReadOptions options = reading.options(request);
     Consumer<TxnResult> answer =
         result -> {
           readTime.record(System.nanoTime() - startNanos);
-          call.json(
-              reading.leaderHeaders(reply(call, result), options).readOnly(),
+          request.json(
+              reading.leaderHeaders(reply(request, result), options).readOnly(),
               TxnJson.expectedBytes(result),
               json -> TxnJson.read(json, result, NO_INDEX));
         };
-    routing.require(call);
-    reading.afterBarrier(call, options, () -> call.run(new TxnOperations.Run(transaction), answer));
+    routing.require(request);
+    reading.afterBarrier(
+        request, options, () -> request.run(new TxnOperations.Run(transaction), answer));
   }
 
-  private static Response reply(ApiCall call, TxnResult result) {
-    return call.reply(result.isCommitted() ? 200 : 409);
+  private static Response reply(ApiRequest request, TxnResult result) {
+    return request.reply(result.isCommitted() ? 200 : 409);
   }
 }

@@ -11,7 +11,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
@@ -82,61 +82,62 @@ public final class BrowsingRoutes {
     routes.at("/v1/internal/ui/token-rules/").on("GET", aclRead, this::tokenRules);
   }
 
-  private void health(ApiCall call) {
-    reading.answer(call, new OverviewReads.AllHealth(), HEALTH);
+  private void health(ApiRequest request) {
+    reading.answer(request, new OverviewReads.AllHealth(), HEALTH);
   }
 
-  private void keyHealth(ApiCall call) {
-    String after = call.query().first("after");
+  private void keyHealth(ApiRequest request) {
+    String after = request.query().first("after");
     if (after.length() % 2 != 0 || !after.chars().allMatch(HexFormat::isHexDigit)) {
-      throw ApiCall.badRequest("Invalid after: must be the field Next of the previous page");
+      throw ApiRequest.badRequest("Invalid after: must be the field Next of the previous page");
     }
     var last = new Key(Bytes.owning(HexFormat.of().parseHex(after)));
-    var read = new KeyHealthSummary(last, call.query().has("all"), KeyHealthSummary.PAGE_KEYS);
-    reading.answer(call, read, KEY_HEALTH);
+    var read = new KeyHealthSummary(last, request.query().has("all"), KeyHealthSummary.PAGE_KEYS);
+    reading.answer(request, read, KEY_HEALTH);
   }
 
-  private void folder(ApiCall call) {
-    QueryString query = call.query();
+  private void folder(ApiRequest request) {
+    QueryString query = request.query();
     String offset = query.value("offset").orElse("0");
     if (!offset.matches("[0-9]{1,18}")) {
-      throw ApiCall.badRequest("Invalid offset: must be a number that is not negative");
+      throw ApiRequest.badRequest("Invalid offset: must be a number that is not negative");
     }
     var page =
         new FolderPage(
-            prefix(call),
+            prefix(request),
             query.first("search"),
             query.has("values"),
             query.has("failing"),
             Long.parseLong(offset));
-    reading.answer(call, page, FOLDER);
+    reading.answer(request, page, FOLDER);
   }
 
-  private void entries(ApiCall call) {
+  private void entries(ApiRequest request) {
     reading.answer(
-        call, new EntryBatch(prefix(call), Key.of(call.query().first("after"))), ENTRIES);
+        request, new EntryBatch(prefix(request), Key.of(request.query().first("after"))), ENTRIES);
   }
 
-  private static Key prefix(ApiCall call) {
-    return Key.of(call.query().first("prefix"));
+  private static Key prefix(ApiRequest request) {
+    return Key.of(request.query().first("prefix"));
   }
 
-  private static void checkRules(ApiCall call) {
-    call.run(
-        new RuleReports.Parse(new String(call.body(), UTF_8)),
-        parsed -> call.json(json -> RuleReports.Parsed.JSON.write(json, parsed)));
+  private static void checkRules(ApiRequest request) {
+    request.run(
+        new RuleReports.Parse(new String(request.body(), UTF_8)),
+        parsed -> request.json(json -> RuleReports.Parsed.JSON.write(json, parsed)));
   }
 
-  private void tokenRules(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    call.api().routing().require(call);
-    var read = new RuleReports.OfToken(call.restText(), call.query().first("name"));
+  private void tokenRules(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    request.api().routing().require(request);
+    var read = new RuleReports.OfToken(request.restText(), request.query().first("name"));
     reading.afterBarrier(
-        call,
+        request,
         options,
         () -> {
-          RuleReports.Effective rules = call.api().operations().read(call.caller(), read).value();
-          call.json(json -> RuleReports.Effective.JSON.write(json, rules));
+          RuleReports.Effective rules =
+              request.api().operations().read(request.caller(), read).value();
+          request.json(json -> RuleReports.Effective.JSON.write(json, rules));
         });
   }
 }

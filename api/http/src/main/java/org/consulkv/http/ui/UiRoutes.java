@@ -9,7 +9,7 @@ import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
-import org.consulkv.http.route.ApiCall;
+import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -68,52 +68,54 @@ public final class UiRoutes {
         .on(
             "GET",
             Guard.NONE,
-            call ->
-                call.fail(new ApiException(ErrorKind.NOT_FOUND, "Metrics proxy is not enabled")));
+            request ->
+                request.fail(
+                    new ApiException(ErrorKind.NOT_FOUND, "Metrics proxy is not enabled")));
   }
 
-  private void topology(ApiCall call) {
-    String service = required(call, "service name");
-    if (!call.query().has("kind")) {
-      throw ApiCall.badRequest("Missing service kind");
+  private void topology(ApiRequest request) {
+    String service = required(request, "service name");
+    if (!request.query().has("kind")) {
+      throw ApiRequest.badRequest("Missing service kind");
     }
-    String kind = call.query().first("kind");
+    String kind = request.query().first("kind");
     if (!kind.isEmpty() && !kind.equals(Service.INGRESS_GATEWAY)) {
-      throw ApiCall.badRequest(
+      throw ApiRequest.badRequest(
           "Unsupported service kind " + Quoting.go(kind) + ": must be empty or ingress-gateway");
     }
-    var read = new Topology.Of(service, datacenter, AuthorizeRoutes.allowsByDefault(call));
-    reading.answer(call, read, TOPOLOGY);
+    var read = new Topology.Of(service, datacenter, AuthorizeRoutes.allowsByDefault(request));
+    reading.answer(request, read, TOPOLOGY);
   }
 
-  private void gatewayServices(ApiCall call) {
-    var read = new OverviewReads.GatewayServices(required(call, "gateway name"), datacenter);
-    reading.answer(call, read, SERVICES);
+  private void gatewayServices(ApiRequest request) {
+    var read = new OverviewReads.GatewayServices(required(request, "gateway name"), datacenter);
+    reading.answer(request, read, SERVICES);
   }
 
-  private void gatewayIntentions(ApiCall call) {
-    var read = new OverviewReads.GatewayIntentions(required(call, "gateway name"));
-    reading.answer(call, read, IntentionRoutes.LIST);
+  private void gatewayIntentions(ApiRequest request) {
+    var read = new OverviewReads.GatewayIntentions(required(request, "gateway name"));
+    reading.answer(request, read, IntentionRoutes.LIST);
   }
 
-  private void nodes(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    var filter = Filter.parse(call.query().first("filter"), NodeSummary.SELECTORS);
-    reading.answer(call, options, new OverviewReads.Nodes(filter), NODES);
+  private void nodes(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    var filter = Filter.parse(request.query().first("filter"), NodeSummary.SELECTORS);
+    reading.answer(request, options, new OverviewReads.Nodes(filter), NODES);
   }
 
-  private void node(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    reading.answer(call, options, new OverviewReads.OneNode(required(call, "node name")), NODE);
+  private void node(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    reading.answer(
+        request, options, new OverviewReads.OneNode(required(request, "node name")), NODE);
   }
 
-  private void services(ApiCall call) {
-    ReadOptions options = reading.options(call);
-    var filter = Filter.parse(call.query().first("filter"), CatalogSelectors.HEALTH);
-    reading.answer(call, options, new OverviewReads.Services(filter, datacenter), SERVICES);
+  private void services(ApiRequest request) {
+    ReadOptions options = reading.options(request);
+    var filter = Filter.parse(request.query().first("filter"), CatalogSelectors.HEALTH);
+    reading.answer(request, options, new OverviewReads.Services(filter, datacenter), SERVICES);
   }
 
-  private void overview(ApiCall call) {
-    reading.answer(call, new OverviewReads.Counts(), COUNTS);
+  private void overview(ApiRequest request) {
+    reading.answer(request, new OverviewReads.Counts(), COUNTS);
   }
 }

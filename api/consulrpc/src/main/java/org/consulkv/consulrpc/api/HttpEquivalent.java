@@ -10,7 +10,7 @@ import org.consulkv.base.binary.Bytes;
 /// add parameters.
 ///
 /// Threading: confined to one thread.
-public final class ApiRequest {
+public final class HttpEquivalent {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   /// The memory of a parameter after the API has parsed it.
@@ -25,51 +25,51 @@ public final class ApiRequest {
   private String client = "";
   private Bytes body = Bytes.EMPTY;
 
-  private ApiRequest(String method, String path) {
+  private HttpEquivalent(String method, String path) {
     this.method = method;
     this.path = new StringBuilder(path);
   }
 
   /// @param path a constant; [#named] appends the caller's part
-  public static ApiRequest get(String path) {
-    return new ApiRequest("GET", path);
+  public static HttpEquivalent get(String path) {
+    return new HttpEquivalent("GET", path);
   }
 
-  public static ApiRequest put(String path) {
-    return new ApiRequest("PUT", path);
+  public static HttpEquivalent put(String path) {
+    return new HttpEquivalent("PUT", path);
   }
 
-  public static ApiRequest post(String path) {
-    return new ApiRequest("POST", path);
+  public static HttpEquivalent post(String path) {
+    return new HttpEquivalent("POST", path);
   }
 
-  public static ApiRequest delete(String path) {
-    return new ApiRequest("DELETE", path);
+  public static HttpEquivalent delete(String path) {
+    return new HttpEquivalent("DELETE", path);
   }
 
   /// Appends a name or key to the path.
-  public ApiRequest named(String name) {
+  public HttpEquivalent named(String name) {
     return named(Bytes.utf8(name));
   }
 
   /// Appends a key, which need not be text.
-  public ApiRequest named(Bytes name) {
+  public HttpEquivalent named(Bytes name) {
     encode(name.shared(), path);
     return this;
   }
 
   /// Adds a parameter, unless its value is empty.
-  public ApiRequest with(String name, String value) {
+  public HttpEquivalent with(String name, String value) {
     return value.isEmpty() ? this : always(name, value);
   }
 
   /// Adds a parameter without a value, if `set`.
-  public ApiRequest with(String name, boolean set) {
+  public HttpEquivalent with(String name, boolean set) {
     return set ? always(name, "") : this;
   }
 
   /// Adds a parameter, even if its value is empty.
-  public ApiRequest always(String name, String value) {
+  public HttpEquivalent always(String name, String value) {
     parameters++;
     query.append(query.isEmpty() ? '?' : '&').append(name).append('=');
     encode(value.getBytes(UTF_8), query);
@@ -77,19 +77,19 @@ public final class ApiRequest {
   }
 
   /// @param secret empty for the anonymous token; the server's default token never applies
-  public ApiRequest token(String secret) {
+  public HttpEquivalent token(String secret) {
     token = secret;
     return this;
   }
 
   /// Names the agent and its client, which prepared queries sort by. Either may be empty.
-  public ApiRequest from(String agentNode, String clientIp) {
+  public HttpEquivalent from(String agentNode, String clientIp) {
     node = agentNode;
     client = clientIp;
     return this;
   }
 
-  public ApiRequest body(Bytes content) {
+  public HttpEquivalent body(Bytes content) {
     body = content;
     return this;
   }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// that send the response.
 ///
 /// Threading: the connection's event loop, except the methods that send.
-public final class ApiCall {
+public final class ApiRequest {
 
   private final Api api;
   private final Route route;
@@ -50,12 +50,12 @@ public final class ApiCall {
   private @Nullable Caller caller;
 
   /// The client's request if this call is one of the reads that its stream consists of.
-  private @Nullable ApiCall streamRequest;
+  private @Nullable ApiRequest streamRequest;
 
   /// @param target path and query as the client sent them
   /// @param origin the agent and client that the request came from; null unless another agent
   ///   forwarded it
-  public ApiCall(
+  public ApiRequest(
       Api api,
       Route route,
       String methodName,
@@ -105,7 +105,7 @@ public final class ApiCall {
   ///
   /// @param readTarget the same path, with the parameters of the read
   public void readFor(String readTarget, Exchange receiver) {
-    ApiCall read = new ApiCall(api, route, methodName, path, readTarget, headers, origin);
+    ApiRequest read = new ApiRequest(api, route, methodName, path, readTarget, headers, origin);
     read.streamRequest = this;
     read.begin(receiver);
     try {
@@ -120,7 +120,7 @@ public final class ApiCall {
 
   /// Answers the request on this agent, without forwarding it.
   public void answerHere() {
-    attempt(call -> call.required().endpoint().answer(call), ApiCall::fail, true);
+    attempt(request -> request.required().endpoint().answer(request), ApiRequest::fail, true);
   }
 
   /// Checks the permissions again, for responses that are sent later or stay open.
@@ -134,7 +134,9 @@ public final class ApiCall {
   /// @param mayRefresh whether to ask the leader or a server about the token if what is known here
   ///   does not permit the request
   private void attempt(
-      Consumer<ApiCall> action, BiConsumer<ApiCall, ApiException> denied, boolean mayRefresh) {
+      Consumer<ApiRequest> action,
+      BiConsumer<ApiRequest, ApiException> denied,
+      boolean mayRefresh) {
     try {
       authorize();
       action.accept(this);
