@@ -15,6 +15,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -166,11 +167,12 @@ public final class ApiRequest {
   public void authorize() {
     Guard guard = guard();
     if (!api.access().isEnabled()) {
-      caller = Caller.unrestricted(audit());
+      caller = Caller.unrestricted(audit()).from(CallerId.ofAddress(clientIp()));
     } else if (guard.kind() == Guard.Kind.OPEN) {
-      caller = Caller.unauthenticated(audit());
+      caller = Caller.unauthenticated(audit()).from(CallerId.ofAddress(clientIp()));
     } else {
-      caller = api.access().authenticate(effectiveToken(), audit());
+      caller =
+          api.access().authenticate(effectiveToken(), audit()).from(CallerId.ofAddress(clientIp()));
       RequestBudget.authorize(this, caller);
       caller.require(guard.permission().apply(this));
     }

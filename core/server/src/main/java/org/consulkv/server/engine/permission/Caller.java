@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;
@@ -22,8 +23,15 @@ public final class Caller {
   private final ResolvedToken token;
   private final Supplier<ResolvedToken> resolver;
   private final AuditTrail audit;
+  private final CallerId origin;
 
   private Caller(ResolvedToken token, Supplier<ResolvedToken> resolver, AuditTrail audit) {
+    this(token, resolver, audit, CallerId.SYSTEM);
+  }
+
+  private Caller(
+      ResolvedToken token, Supplier<ResolvedToken> resolver, AuditTrail audit, CallerId origin) {
+    this.origin = origin;
     this.token = token;
     this.resolver = resolver;
     this.audit = audit;
@@ -51,7 +59,20 @@ public final class Caller {
   ///
   /// @throws ApiException if the token no longer exists
   public Caller current() {
-    return of(resolver, audit);
+    return new Caller(resolver.get(), resolver, audit, origin);
+  }
+
+  /// The same caller at an address, which identifies it unless it has a token of its own.
+  public Caller from(CallerId address) {
+    return new Caller(token, resolver, audit, address);
+  }
+
+  /// The identity by which this caller takes turns with others.
+  public CallerId id() {
+    String accessor = accessor();
+    return accessor.isEmpty() || accessor.equals(Token.ANONYMOUS.text())
+        ? origin
+        : CallerId.ofToken(accessor);
   }
 
   /// Enforces a permission, and reports a denial to the audit log.

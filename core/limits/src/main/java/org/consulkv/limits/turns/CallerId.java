@@ -1,0 +1,26 @@
+package org.consulkv.limits.turns;
+
+/// Identifies the caller whose share of a pool or queue a request uses. It contains no secret.
+///
+/// @param name the IP address or the accessor; empty for a Unix socket, and for the agent itself
+public record CallerId(Kind kind, String name) {
+  /// The agent's own work, such as the duties of the leader.
+  public static final CallerId SYSTEM = new CallerId(Kind.SYSTEM, "");
+
+  /// The source of an identity.
+  public enum Kind {
+    /// A client before its authentication, or one whose token is missing, anonymous or unknown.
+    ADDRESS,
+    /// A client with a valid token.
+    TOKEN,
+    SYSTEM
+  }
+
+  public static CallerId ofAddress(String ip) {
+    return new CallerId(Kind.ADDRESS, ip);
+  }
+
+  public static CallerId ofToken(String accessor) {
+    return new CallerId(Kind.TOKEN, accessor);
+  }
+}
