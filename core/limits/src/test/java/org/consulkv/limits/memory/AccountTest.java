@@ -1,0 +1,83 @@
+package org.consulkv.limits.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import org.consulkv.limits.turns.CallerId;
+import org.junit.jupiter.api.Test;
+
+class AccountTest {
+  private static final long LIMIT = 1 << 20;
+  private static final int STEP = 1024;
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId MODEST = CallerId.ofAddress("10.0.0.1");
+
+  private final Account account = new Account(LIMIT);
+
+  private long fill(CallerId caller) {
+    long bytes = 0;
+    while (account.tryReserve(caller, STEP)) {
+      bytes += STEP;
+    }
+    return bytes;
+  }
+
+  @Test
+  void grantsOneCallerMostButNotAll() {
+    assertThat(fill(GREEDY)).isBetween(LIMIT * 8 / 10, LIMIT * 7 / 8);
+    assertThat(fill(MODEST)).isGreaterThan(LIMIT / 11);
+  }
+
+  @Test
+  void keepsRefusingTheHeaviestCallerWhileOthersAreServed() {
+    fill(GREEDY);
+    fill(MODEST);
+    account.release(GREEDY, 16 * STEP);
+
+    assertThat(account.heaviest()).contains(GREEDY);
+    assertThat(account.tryReserve(GREEDY, STEP)).isFalse();
+    assertThat(account.tryReserve(MODEST, STEP)).isTrue();
+  }
+
+  @Test
+  void keepsAReserveForTheAgentHoweverManyCallersThereAre() {
+    for (int i = 0; i < 100; i++) {
+      fill(CallerId.ofToken("t" + i));
+    }
+
+    assertThat(fill(CallerId.SYSTEM)).isGreaterThanOrEqualTo(LIMIT / 16);
+    assertThat(account.isExceeded()).isFalse();
+  }
+
+  @Test
+  void boundsTheNumberOfCallers() {
+    long granted = 0;
+    for (int i = 0; i < 20_000; i++) {
+      granted += account.tryReserve(CallerId.ofToken("t" + i), 1) ? 1 : 0;
+    }
+
+    assertThat(granted).isBetween(1000L, LIMIT / 128);
+  }
+
+  @Test
+  void grantsAnOversizedReservationOnlyWhileEmptyAndKeepsTheReserve() {
+    assertThat(account.tryReserve(GREEDY, 2 * LIMIT)).isTrue();
+    assertThat(account.tryReserve(MODEST, 2 * LIMIT)).isFalse();
+    assertThat(fill(CallerId.SYSTEM)).isEqualTo(LIMIT / 16);
+  }
+
+  @Test
+  void forgetsACallerThatHoldsNothing() {
+    account.release(GREEDY, fill(GREEDY));
+
+    assertThat(account.heaviest()).isEmpty();
+    assertThat(account.usedBytes()).isZero();
+  }
+
+  @Test
+  void detectsAReleaseForAnotherCaller() {
+    fill(GREEDY);
+
+    assertThatIllegalStateException().isThrownBy(() -> account.release(MODEST, STEP));
+  }
+}
