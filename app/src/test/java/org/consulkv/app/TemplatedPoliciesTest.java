@@ -57,7 +57,12 @@ class TemplatedPoliciesTest {
       assertThat(acl("token create -secret=" + secret + " -templated-policy=" + name + variable))
           .contains("Templated Policies:");
       assertThat(rules).contains("service_prefix");
-      assertThat(server.aclResolver().resolve(server.reads().snapshot(), secret).authorizer())
+      assertThat(
+              server
+                  .capabilities()
+                  .aclResolver()
+                  .resolve(server.reads().snapshot(), secret)
+                  .authorizer())
           .isEqualTo(Authorizer.of(RuleParser.parse(rules), false));
     }
   }

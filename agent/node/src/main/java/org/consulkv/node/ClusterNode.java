@@ -149,7 +149,8 @@ record ClusterNode(
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
-    new RemoteQueryHandler(server.calls()).addTo(node.rpcMethods());
+    new RemoteQueryHandler(server.calls(), server.capabilities().queries())
+        .addTo(node.rpcMethods());
     ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(
         server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());

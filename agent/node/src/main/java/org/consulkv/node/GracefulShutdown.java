@@ -56,6 +56,7 @@ final class GracefulShutdown {
       return CompletableFuture.completedFuture(null);
     }
     return server
+        .capabilities()
         .raft()
         .transferLeader("")
         .orTimeout(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

@@ -59,7 +59,7 @@ final class RaftPeerRemoval {
   private CompletableFuture<Void> requestRemoval(int retries) {
     LogStatus status = server.status();
     if (server.leads()) { // the leader removes itself
-      return server.raft().remove("id", status.id());
+      return server.capabilities().raft().remove("id", status.id());
     }
     Optional<InetSocketAddress> leader =
         status.leader().filter(id -> !id.equals(status.id())).flatMap(addresses::addressOf);

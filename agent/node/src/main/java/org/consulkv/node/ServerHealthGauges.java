@@ -34,10 +34,11 @@ final class ServerHealthGauges {
     metrics.gauge(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
     metrics.gauge(GaugeMetric.STATE_STORE_BYTES, () -> server.capacity().used());
     metrics.gauge(GaugeMetric.STATE_STORE_CAPACITY_BYTES, () -> server.capacity().known());
-    metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.sessions().timed());
+    metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.capabilities().sessions().timed());
     registerConditions(metrics, server.conditions());
     if (server.config().acl().secondary().isPresent()) {
-      registerReplication(metrics, server.aclReplicator(), server.config().acl().storesTokens());
+      registerReplication(
+          metrics, server.capabilities().aclReplicator(), server.config().acl().storesTokens());
     }
   }
 
@@ -92,7 +93,7 @@ final class ServerHealthGauges {
   /// 1 if all servers are healthy.
   private static int healthy(Server server) {
     if (server.leads()) {
-      return server.autopilot().health().healthy() ? 1 : 0;
+      return server.capabilities().autopilot().health().healthy() ? 1 : 0;
     }
     return server.leader().isPresent() ? 1 : 0;
   }
@@ -100,7 +101,7 @@ final class ServerHealthGauges {
   /// How many voters may fail before the majority is lost.
   private static int failureTolerance(Server server) {
     if (server.leads()) {
-      return server.autopilot().health().failureTolerance();
+      return server.capabilities().autopilot().health().failureTolerance();
     }
     long voters = server.status().peers().stream().filter(LogStatus.Peer::voter).count();
     return (int) Math.max(0, (voters - 1) / 2);

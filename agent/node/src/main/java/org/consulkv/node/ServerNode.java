@@ -177,7 +177,7 @@ final class ServerNode implements AutoCloseable {
     ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
     visibility.ifPresent(it -> {
       server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
-      it.onHandover(server.sessions()::suspendExpiry);
+      it.onHandover(server.capabilities().sessions()::suspendExpiry);
     });
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()
@@ -202,7 +202,7 @@ final class ServerNode implements AutoCloseable {
         vote,
         log.file(),
         server.replicas()::sample,
-        id -> server.raft().removePeer(id));
+        id -> server.capabilities().raft().removePeer(id));
     Optional<ClusterBootstrap> bootstrap =
         log.bootstrap()
             .map(durable -> {
@@ -313,13 +313,13 @@ final class ServerNode implements AutoCloseable {
                 ScheduledSnapshots.start(
                     schedule,
                     directory,
-                    out -> server.snapshots().save().writeTo(out),
+                    out -> server.capabilities().snapshots().save().writeTo(out),
                     server::leads,
                     dependencies.clock(),
                     dependencies.timers(),
                     SnapshotOperations.THREADS));
     snapshots.ifPresent(started -> {
-      server.snapshots().reportSchedule(() -> started.status(config.node().name()));
+      server.capabilities().snapshots().reportSchedule(() -> started.status(config.node().name()));
       if (!schedule.interval().isZero()) {
         metrics.gauge(GaugeMetric.SNAPSHOT_AGENT_FAILING, () -> started.isFailing() ? 1 : 0);
       }

@@ -66,13 +66,19 @@ public final class DnsServer implements AutoCloseable {
   private static AnswerSource localSource(
       Agent agent, Server server, LongSupplier serial, RemoteServers servers, Clock clock) {
     BiFunction<String, String, QueryExecutor> queries =
-        (node, token) -> new PreparedQueryExecutor(server.operations(), node, () -> token);
+        (node, token) ->
+            new PreparedQueryExecutor(
+                server.operations(), server.capabilities().queries(), node, () -> token);
     new ForwardedQuestionHandler(server, queries, serial, servers, clock).addTo(agent.rpc());
     Supplier<String> token = agent.tokens()::dns;
     return new AnswerSource.Local(
         agent::config,
         server,
-        new PreparedQueryExecutor(server.operations(), agent.config().node().name(), token),
+        new PreparedQueryExecutor(
+            server.operations(),
+            server.capabilities().queries(),
+            agent.config().node().name(),
+            token),
         token,
         serial,
         Optional.of(servers),

@@ -11,6 +11,7 @@ import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.query.ExecuteOptions;
+import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
@@ -23,7 +24,8 @@ import org.consulkv.server.engine.permission.Caller;
 /// @param node the node of the agent that received the question, to which `near` can refer
 /// @param token returns the secret of that agent's token for DNS, for queries without one of their
 ///   own
-record PreparedQueryExecutor(OperationExecutor operations, String node, Supplier<String> token)
+record PreparedQueryExecutor(
+    OperationExecutor operations, PreparedQueries queries, String node, Supplier<String> token)
     implements QueryExecutor {
   /// The operations resolve the token themselves, because a query may have its own.
   private static final Caller ANYBODY = Caller.unauthenticated(AuditTrail.NONE);
@@ -32,7 +34,7 @@ record PreparedQueryExecutor(OperationExecutor operations, String node, Supplier
   public Optional<Result> run(String nameOrId, InetAddress asker) {
     try {
       return operations
-          .read(ANYBODY, new QueryOperations.ExecuteLocally(nameOrId, options(asker)))
+          .read(ANYBODY, new QueryOperations.ExecuteLocally(queries, nameOrId, options(asker)))
           .value()
           .map(PreparedQueryExecutor::result);
     } catch (ApiException _) {
@@ -49,7 +51,7 @@ record PreparedQueryExecutor(OperationExecutor operations, String node, Supplier
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     try {
       return operations
-          .run(ANYBODY, new QueryOperations.Execute(nameOrId, options(asker)))
+          .run(ANYBODY, new QueryOperations.Execute(queries, nameOrId, options(asker)))
           .<QueryExecutor>thenApply(found -> (_, _) -> found.map(PreparedQueryExecutor::result))
           .exceptionallyCompose(PreparedQueryExecutor::failed);
     } catch (ApiException e) {

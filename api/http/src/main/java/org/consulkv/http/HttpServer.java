@@ -248,7 +248,7 @@ public final class HttpServer implements AutoCloseable {
             GaugeMetric.RPC_QUERIES_BLOCKING,
             () -> operations.map(OperationExecutor::waiting).orElse(0));
     return new ApiDispatcher(
-        new Api(config, routing, access, operations),
+        new Api(config, routing, access, operations, agent.server().map(Server::capabilities)),
         reading,
         routes(agent, config, reading, routing, mayBlock),
         audit,
@@ -309,8 +309,9 @@ public final class HttpServer implements AutoCloseable {
     new SessionRoutes(reading).addTo(routes);
     new QueryRoutes(reading).addTo(routes);
     new ConfigRoutes(reading, routing).addTo(routes);
-    new CaRoutes(reading).addTo(routes);
-    new DiscoveryChainRoutes(reading).addTo(routes);
+    var ca = new CaRoutes(reading, agent.identities()::authority);
+    ca.addTo(routes);
+    new DiscoveryChainRoutes(reading, ca).addTo(routes);
     new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
     new IntentionRoutes(reading, routing).addTo(routes);
     new AuthorizeRoutes(reading).addTo(routes);

@@ -67,7 +67,11 @@ class KvExtensionsTest {
   private void set(String key, String value) {
     api.server
         .operations()
-        .run(Caller.SYSTEM, new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)))
+        .run(
+            Caller.SYSTEM,
+            new KvWrites.Put(
+                api.server.capabilities().lockDelays(),
+                new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)))
         .join();
   }
 

@@ -24,7 +24,8 @@ class StreamPermissionsTest {
       client.get(path + "?token=" + secret);
       assertThat(client.answer(false).status()).isEqualTo(200);
 
-      ResolvedToken token = api.server.aclResolver().resolve(api.store.snapshot(), secret);
+      ResolvedToken token =
+          api.server.capabilities().aclResolver().resolve(api.store.snapshot(), secret);
       api.server
           .operations()
           .run(

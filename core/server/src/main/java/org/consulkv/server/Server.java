@@ -2,6 +2,7 @@ package org.consulkv.server;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.limits.memory.OutputBudget;
@@ -39,11 +40,9 @@ import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.log.Timeline;
-import org.consulkv.server.engine.log.Timelines;
-import org.consulkv.server.engine.operation.Components;
+import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.OperationExecutor;
 import org.consulkv.server.engine.operation.ProbePermissions;
-import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.keycheck.ServerProbes;
@@ -79,24 +78,13 @@ public final class Server implements AutoCloseable {
   private final BlockingQueries blockingQueries;
   private final PeriodicTask eviction;
   private final Clock clock;
-  private final Components components = new Components();
+  private final Capabilities capabilities;
   private final OperationExecutor operations;
   private final ServerTokens tokens;
   private final CallExecutor calls;
-  private final LockDelays lockDelays;
-  private final CoordinateBatcher coordinates;
-  private final Transactions transactions;
-  private final Sessions sessions;
-  private final PreparedQueries queries;
 
-  private final AclResolver aclResolver;
-  private final AclReplicator aclReplicator;
-  private final SnapshotOperations snapshots;
-  private final AutopilotConfigStore autopilotConfig;
   private final ReplicaComparison replicas;
-  private final Autopilot autopilot;
   private final ServerConditions conditions;
-  private final RaftOperations raft;
   private final ServerProbes serverProbes;
   private final LeaderDuties duties;
   private final TombstoneReaper reaper;
@@ -118,7 +106,7 @@ public final class Server implements AutoCloseable {
     cluster = context.cluster();
     var leaderWait =
         new LeaderRetry(clock, timers, randomSource, config.holdTimeout(), config.limits().held());
-    lockDelays = new LockDelays(clock, config.limits().lockDelays());
+    var lockDelays = new LockDelays(clock, config.limits().lockDelays());
     reads = new ReadBarrier(log, store, leaderWait);
     var capacity =
         new StoreCapacity(heap, store::bytes, () -> log.status().peers().size() < 2, clock);
@@ -133,13 +121,15 @@ public final class Server implements AutoCloseable {
             reads::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
     eviction = BlockingQueryEviction.start(log.health(), reads, blockingQueries, timers);
     this.clock = clock;
-    operations = new OperationExecutor(reads, blockingQueries, components);
-    coordinates = new CoordinateBatcher(writes.automatic(), timers);
     var probes = new ProbePermissions(context.pool());
-    transactions =
+    var engine =
+        new Engine(store, writes, reads, probes, config.acl(), cluster, clock, randomSource);
+    operations = new OperationExecutor(reads, blockingQueries, engine);
+    var coordinates = new CoordinateBatcher(writes.automatic(), timers);
+    var transactions =
         new Transactions(
             writes, store::snapshot, lockDelays, probes, config.limits().txnOperations());
-    sessions =
+    var sessions =
         new Sessions(
             writes,
             store::snapshot,
@@ -147,10 +137,10 @@ public final class Server implements AutoCloseable {
             randomSource,
             config.sessionTtlMin(),
             context.observer());
-    aclResolver = new AclResolver(clock, config.acl(), context.observer());
+    var aclResolver = new AclResolver(clock, config.acl(), context.observer());
     tokens = new ServerTokens(aclResolver, reads, log::leads);
     calls = new CallExecutor(operations, tokens, timers);
-    queries =
+    var queries =
         new PreparedQueries(
             store::snapshot,
             randomSource,
@@ -158,10 +148,10 @@ public final class Server implements AutoCloseable {
             blockingQueries.evaluator(),
             config.datacenter());
 
-    aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());
+    var aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());
     var aclMaintenance =
         new AclMaintenance(writes, store::snapshot, clock, timers, randomSource, config.acl());
-    snapshots =
+    var snapshots =
         new SnapshotOperations(
             log, store, writes, clock, randomSource, context.observer(), context.pool());
     reaper =
@@ -191,7 +181,7 @@ public final class Server implements AutoCloseable {
       endedSessions.changed(change);
       reconciler.changed(change);
     });
-    autopilotConfig =
+    var autopilotConfig =
         new AutopilotConfigStore(writes, store::snapshot, timers, context.autopilot());
     replicas =
         new ReplicaComparison(
@@ -203,7 +193,7 @@ public final class Server implements AutoCloseable {
             store.checksums(),
             timers);
     conditions = ServerConditions.of(config.nodeId(), log, context.pool(), store::snapshot);
-    autopilot =
+    var autopilot =
         new Autopilot(
             members,
             context.membership(),
@@ -216,7 +206,7 @@ public final class Server implements AutoCloseable {
             memory::others,
             clock,
             timers);
-    raft =
+    var raft =
         new RaftOperations(
             log::status,
             () -> !store.snapshot().isNew(),
@@ -242,34 +232,23 @@ public final class Server implements AutoCloseable {
             .add("reconciler", reconciler::start, reconciler::stop)
             .add("autopilot_config", autopilotConfig::start, autopilotConfig::stop)
             .add("autopilot", autopilot::start, autopilot::stop);
-
-    components.install(CommandProposer.class, writes);
-    components.install(Store.class, store);
-    components.install(Timelines.class, new Timelines(cluster));
-    components.install(LockDelays.class, lockDelays);
-    components.install(SyncProposer.class, syncs);
-    components.install(KeyCheckMaintenance.class, keyChecks);
-    components.install(ProbePermissions.class, probes);
-    components.install(Sessions.class, sessions);
-    components.install(Transactions.class, transactions);
-
-    components.install(CoordinateBatcher.class, coordinates);
-
-    components.install(AclSettings.class, config.acl());
-    components.install(AclResolver.class, aclResolver);
-    components.install(BootstrapReservation.class, new BootstrapReservation());
-    components.install(AuthMethods.class, new AuthMethods(clock, randomSource));
-    components.install(AclReplicator.class, aclReplicator);
-    components.install(SnapshotOperations.class, snapshots);
-    components.install(RaftOperations.class, raft);
-    components.install(Autopilot.class, autopilot);
-    components.install(AutopilotConfigStore.class, autopilotConfig);
-
-    components.install(PreparedQueries.class, queries);
-
-    components.install(Clock.class, clock);
-    components.install(ReadBarrier.class, reads);
-    components.install(RandomSource.class, randomSource);
+    capabilities =
+        new Capabilities(
+            lockDelays,
+            syncs,
+            keyChecks,
+            sessions,
+            transactions,
+            coordinates,
+            queries,
+            aclResolver,
+            aclReplicator,
+            new BootstrapReservation(),
+            new AuthMethods(clock, randomSource),
+            snapshots,
+            raft,
+            autopilot,
+            autopilotConfig);
   }
 
   /// Starts a server without other agents.
@@ -343,15 +322,16 @@ public final class Server implements AutoCloseable {
     return tokens;
   }
 
-  /// Installs the certificate authority of `auto_encrypt`.
+  /// Creates the certificate authority of `auto_encrypt`.
   ///
   /// @param generation roots of a lower generation are not trusted, and are replaced
-  /// @return as [CertificateAuthority#trustedRoot]
-  public Supplier<Optional<String>> startAutoEncrypt(Clock clock, LongSupplier generation) {
+  /// @param trust receives the source of [CertificateAuthority#trustedRoot]
+  public CertificateAuthority startAutoEncrypt(
+      Clock clock, LongSupplier generation, Consumer<Supplier<Optional<String>>> trust) {
     var authority =
         new CertificateAuthority(writes, store::snapshot, log::leads, clock, generation);
-    components.install(CertificateAuthority.class, authority);
-    return () -> reads.hasValidState() ? authority.trustedRoot() : Optional.empty();
+    trust.accept(() -> reads.hasValidState() ? authority.trustedRoot() : Optional.empty());
+    return authority;
   }
 
   /// Runs operations for the token of a call between agents.
@@ -359,48 +339,22 @@ public final class Server implements AutoCloseable {
     return calls;
   }
 
-  /// For parts that the agent adds after the start.
-  public Components components() {
-    return components;
-  }
-
-  public LockDelays lockDelays() {
-    return lockDelays;
-  }
-
-  public Transactions transactions() {
-    return transactions;
+  public Capabilities capabilities() {
+    return capabilities;
   }
 
   public ServerProbes serverProbes() {
     return serverProbes;
   }
 
-  public Sessions sessions() {
-    return sessions;
-  }
-
   /// Lets prepared queries fail over to other datacenters.
   public void failOverTo(RemoteDatacenters datacenters) {
-    queries.reach(datacenters);
+    capabilities.queries().reach(datacenters);
   }
 
   /// For the tasks of a leader that the agent starts.
   public LocalReplica localReplica() {
     return new LocalReplica(config.datacenter(), reads, writes, log::leads);
-  }
-
-  /// Resolves the permissions of a request's token.
-  public AclResolver aclResolver() {
-    return aclResolver;
-  }
-
-  public AclReplicator aclReplicator() {
-    return aclReplicator;
-  }
-
-  public SnapshotOperations snapshots() {
-    return snapshots;
   }
 
   public Store store() {
@@ -441,16 +395,8 @@ public final class Server implements AutoCloseable {
     return log.reached(logIndex);
   }
 
-  public RaftOperations raft() {
-    return raft;
-  }
-
   public ServerConditions conditions() {
     return conditions;
-  }
-
-  public Autopilot autopilot() {
-    return autopilot;
   }
 
   /// Compares the data of the servers.
@@ -467,8 +413,8 @@ public final class Server implements AutoCloseable {
   @Override
   public void close() {
     eviction.close();
-    coordinates.close();
-    aclResolver.disconnect();
+    capabilities.coordinates().close();
+    capabilities.aclResolver().disconnect();
     duties.stop();
     reaper.stop();
     members.close();

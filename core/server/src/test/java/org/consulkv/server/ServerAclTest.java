@@ -40,6 +40,7 @@ class ServerAclTest {
     assertThat(hasAnonymousToken()).isTrue();
     assertThat(
             server
+                .capabilities()
                 .aclResolver()
                 .resolve(store.snapshot(), "root")
                 .token()
@@ -55,6 +56,7 @@ class ServerAclTest {
     assertThat(hasAnonymousToken()).isFalse();
     assertThat(
             server
+                .capabilities()
                 .aclResolver()
                 .resolve(store.snapshot(), "whatever")
                 .authorizer()

@@ -158,7 +158,10 @@ public final class EmbeddedCluster implements AutoCloseable {
   private void expireKeyChecks() {
     Polling.until(
         "checks of keys to expire",
-        () -> run(servers.get(leader()).server(), new TestControls.ExpireKeyChecks()));
+        () -> {
+          Server leader = servers.get(leader()).server();
+          return run(leader, new TestControls.ExpireKeyChecks(leader.capabilities().keyChecks()));
+        });
   }
 
   /// Cuts the link between two servers in both directions, for Raft and for forwarded requests.
@@ -180,7 +183,10 @@ public final class EmbeddedCluster implements AutoCloseable {
   public synchronized void checkpoint() {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try {
-      run(settle(), new SnapshotOperations.Save(false)).archive().writeTo(archive);
+      Server leader = settle();
+      run(leader, new SnapshotOperations.Save(leader.capabilities().snapshots(), false))
+          .archive()
+          .writeTo(archive);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the state", e);
     }
@@ -199,7 +205,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     servers.forEach(server -> server.running().syncCatalog());
     settle();
     for (EmbeddedAgent server : servers) {
-      run(server.server(), new TestControls.ClearLockDelays());
+      run(
+          server.server(),
+          new TestControls.ClearLockDelays(server.server().capabilities().lockDelays()));
       server.running().events().clear();
       server.running().identities().leaves().clear();
     }
@@ -211,7 +219,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     long term = leader.status().term();
     try {
       var archive = new ByteArrayInputStream(savedState);
-      run(leader, new SnapshotOperations.Restore(archive, directory, false));
+      run(
+          leader,
+          new SnapshotOperations.Restore(
+              leader.capabilities().snapshots(), archive, directory, false));
       return true;
     } catch (CompletionException e) {
       Throwable cause = AsyncErrors.cause(e);

@@ -6,8 +6,8 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -138,14 +138,20 @@ class OperationsTest {
   void onlyOperationsReachTheStateAndTheLog() {
     Set<JavaClass> components = components();
 
-    assertThat(components).map(OperationsTest::name).contains("server.keyvalue.session.Sessions");
+    assertThat(components)
+        .map(OperationsTest::name)
+        .contains("server.keyvalue.session.Sessions", "server.mesh.ca.ServiceAuthority");
     assertOnly(
         MAY_USE_STATE,
         type ->
             Stream.concat(
                 uses(type, STATE),
                 accesses(
-                    type, target -> components.contains(target.getOwner()) && !isStatic(target))));
+                    type,
+                    target ->
+                        components.contains(target.getOwner())
+                            && !isStatic(target)
+                            && !(target instanceof AccessTarget.ConstructorCallTarget))));
   }
 
   @Test
@@ -219,18 +225,18 @@ class OperationsTest {
         .map(JavaAccess::getDescription);
   }
 
-  /// The classes of the server that operations get from their context, except its settings.
+  /// The objects with behaviour that operations receive, through their constructors or the engine.
   private static Set<JavaClass> components() {
-    return ArchitectureTest.CLASSES
-        .get(ROOT + "server.engine.operation.Components")
-        .getMethods()
-        .stream()
-        .filter(method -> method.getName().equals("install"))
-        .flatMap(install -> install.getCallsOfSelf().stream())
-        .flatMap(call -> call.getOrigin().getReferencedClassObjects().stream())
-        .map(ReferencedClassObject::getValue)
+    return classes()
         .filter(type ->
-            name(type).startsWith("server.") && !name(type).startsWith("server.engine.settings."))
+            type.isAssignableTo(ROOT + "server.engine.operation.Operation")
+                || name(type).equals("server.engine.operation.Engine"))
+        .flatMap(type -> type.getFields().stream())
+        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+        .map(JavaField::getRawType)
+        .filter(
+            type -> name(type).startsWith("server.") && !name(type).startsWith("server.format."))
+        .filter(type -> !type.isRecord() && !type.isEnum() && !type.isInterface())
         .collect(Collectors.toSet());
   }
 

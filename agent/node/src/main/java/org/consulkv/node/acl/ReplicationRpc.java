@@ -68,8 +68,11 @@ public final class ReplicationRpc implements PrimaryDatacenter {
         GLOBAL_TOKEN.name(), request -> RpcErrors.translate(() -> answerToken(source, request)));
     if (settings.secondary().isPresent()) {
       var client = new ReplicationRpc(router, settings.secondary().get().primary());
-      server.aclResolver().connect(new PrimaryTokenCache(client, clock, timers, settings));
-      AclReplicator replicator = server.aclReplicator();
+      server
+          .capabilities()
+          .aclResolver()
+          .connect(new PrimaryTokenCache(client, clock, timers, settings));
+      AclReplicator replicator = server.capabilities().aclReplicator();
       replicator.connect(
           client, () -> tokens.secret(AgentTokens.Kind.REPLICATION), Thread::startVirtualThread);
       tokens.onChange(replicator::restart);

@@ -26,6 +26,7 @@ import org.consulkv.server.engine.operation.OperationExecutor;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaOperations;
+import org.consulkv.server.mesh.ca.ServiceAuthority;
 
 /// Answers the calls to the certificate authority on a server.
 ///
@@ -39,6 +40,7 @@ final class CaRpcHandler {
 
   private final OperationExecutor operations;
   private final CallExecutor calls;
+  private final ServiceAuthority authority;
   private final Router router;
 
   private final boolean enabled;
@@ -48,12 +50,14 @@ final class CaRpcHandler {
   CaRpcHandler(
       OperationExecutor operations,
       CallExecutor calls,
+      ServiceAuthority authority,
       Router router,
       boolean enabled,
       CallAudit audit) {
     this.audit = audit;
     this.operations = operations;
     this.calls = calls;
+    this.authority = authority;
     this.router = router;
 
     this.enabled = enabled;
@@ -135,13 +139,13 @@ final class CaRpcHandler {
   private CompletableFuture<Bytes> run(String method, CaRequest request, AuditTrail trail) {
     if (method.equals(CaCalls.ROOTS.name())) {
       return operations
-          .run(ANYBODY, new CaOperations.GetOrCreate())
+          .run(ANYBODY, new CaOperations.GetOrCreate(authority))
           .thenApply(CaCalls.ROOTS::encodeResponse);
     }
     Action<CaClient.Signed> sign =
         method.equals(CaCalls.SIGN_LEAF.name())
-            ? new CaOperations.SignLeaf(request.subject(), request.publicKey())
-            : new CaOperations.SignIntermediate(request.subject(), request.publicKey());
+            ? new CaOperations.SignLeaf(authority, request.subject(), request.publicKey())
+            : new CaOperations.SignIntermediate(authority, request.subject(), request.publicKey());
     return calls.run(request.token(), trail, sign).thenApply(CaMessages::encode);
   }
 

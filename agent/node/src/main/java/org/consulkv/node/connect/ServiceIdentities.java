@@ -70,8 +70,7 @@ public final class ServiceIdentities implements AutoCloseable {
                       it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
               clock,
               random);
-      server.get().components().install(ServiceAuthority.class, authority);
-      server.get().snapshots().convertAuthorityWith(connect.caEncryption());
+      server.get().capabilities().snapshots().convertAuthorityWith(connect.caEncryption());
       maintenance = new CaMaintenance(authority, primary, creation(config), timers, mayBlock);
       if (connect.enabled()) {
         maintenance.start();
@@ -80,6 +79,7 @@ public final class ServiceIdentities implements AutoCloseable {
           new CaRpcHandler(
               server.get().operations(),
               server.get().calls(),
+              authority,
               router,
               connect.enabled(),
               methods.audit());

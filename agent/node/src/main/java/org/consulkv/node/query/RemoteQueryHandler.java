@@ -20,9 +20,11 @@ public final class RemoteQueryHandler {
   private static final int MAX_REQUEST_BYTES = 32 << 10;
 
   private final CallExecutor calls;
+  private final PreparedQueries queries;
 
-  public RemoteQueryHandler(CallExecutor calls) {
+  public RemoteQueryHandler(CallExecutor calls, PreparedQueries queries) {
     this.calls = calls;
+    this.queries = queries;
   }
 
   public void addTo(RpcMethods services) {
@@ -38,7 +40,7 @@ public final class RemoteQueryHandler {
         .read(
             PreparedQueries.token(call.query(), options),
             Consistency.STALE,
-            new QueryOperations.ExecuteRemote(call.query(), options),
+            new QueryOperations.ExecuteRemote(queries, call.query(), options),
             CallWorkers::execute)
         .thenApplyAsync(
             found -> QueryCalls.EXECUTE.encodeResponse(new Instances(found.value())),

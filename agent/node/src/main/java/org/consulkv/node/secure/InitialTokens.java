@@ -63,7 +63,12 @@ final class InitialTokens {
 
   /// See [TokenWrites.ReserveBootstrap].
   static void reserveBootstrap(Server server, String secret) {
-    server.operations().run(Caller.SYSTEM, new TokenWrites.ReserveBootstrap(secret)).join();
+    server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new TokenWrites.ReserveBootstrap(server.capabilities().bootstrap(), secret))
+        .join();
   }
 
   private CompletableFuture<Duration> step() {
@@ -112,7 +117,7 @@ final class InitialTokens {
           new NewToken(
               "", agentSecret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
     }
-    return new TokenWrites.Bootstrap(0, managementSecret);
+    return new TokenWrites.Bootstrap(server.capabilities().bootstrap(), 0, managementSecret);
   }
 
   private <T> T read(Read<T> read) {

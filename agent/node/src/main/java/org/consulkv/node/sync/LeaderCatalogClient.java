@@ -67,6 +67,12 @@ public final class LeaderCatalogClient implements CatalogClient {
   /// Does nothing if the token does not permit it.
   @Override
   public void updateCoordinate(NodeCoordinate coordinate, String token) {
-    var _ = server.calls().run(token, new CoordinateOperations.Update(coordinate, true));
+    var _ =
+        server
+            .calls()
+            .run(
+                token,
+                new CoordinateOperations.Update(
+                    server.capabilities().coordinates(), coordinate, true));
   }
 }

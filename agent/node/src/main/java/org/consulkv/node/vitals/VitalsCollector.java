@@ -260,12 +260,12 @@ public final class VitalsCollector implements Vitals {
   }
 
   private static Backups backups(Server server) {
-    ScheduleStatus schedule = server.snapshots().schedule();
+    ScheduleStatus schedule = server.capabilities().snapshots().schedule();
     ScheduleStatus.Attempt last = schedule.last();
     long latest =
         Stream.concat(
                 schedule.files().stream().map(ScheduleStatus.File::time),
-                server.snapshots().lastSaved().stream())
+                server.capabilities().snapshots().lastSaved().stream())
             .mapToLong(Instant::toEpochMilli)
             .max()
             .orElse(0);

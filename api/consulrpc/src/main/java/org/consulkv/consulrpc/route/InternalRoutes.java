@@ -166,7 +166,10 @@ public final class InternalRoutes {
         request.forAgent()
             ? requireCertifiable(call, request.name())
             : CompletableFuture.<Void>completedFuture(null),
-        _ -> call.respond(new CaOperations.SignRequest(request, domain), IssuedLeaf.JSON));
+        _ ->
+            call.respond(
+                new CaOperations.SignRequest(agent.identities().authority(), request, domain),
+                IssuedLeaf.JSON));
   }
 
   private CompletableFuture<Void> requireCertifiable(ApiRequest call, String node) {

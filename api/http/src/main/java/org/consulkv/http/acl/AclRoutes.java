@@ -62,7 +62,10 @@ public record AclRoutes(
         .on(
             "GET",
             Guard.NONE,
-            request -> request.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
+            request ->
+                request.respond(
+                    new ReplicationStatus.Get(request.capabilities().aclReplicator()),
+                    ReplicationStatus.JSON))
         .answeredBy(Route.Scope.LEADER);
     routes
         .at("/v1/internal/acl/authorize")
@@ -96,7 +99,7 @@ public record AclRoutes(
         CompletableFuture.supplyAsync(reset::index, mayBlock),
         index ->
             request.run(
-                new TokenWrites.Bootstrap(index, secret),
+                new TokenWrites.Bootstrap(request.capabilities().bootstrap(), index, secret),
                 token ->
                     request.follow(
                         CompletableFuture.runAsync(reset::clear, mayBlock),

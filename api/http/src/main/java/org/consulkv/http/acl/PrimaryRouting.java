@@ -14,7 +14,10 @@ import org.consulkv.server.security.acl.TokenReads;
 record PrimaryRouting(ReadHandler reading, RequestRouting routing) {
   /// For reads of tokens.
   Route.Endpoint unlessReplicated(Route.Endpoint endpoint) {
-    return unless(request -> holds(request, new TokenReads.AreStoredHere()), endpoint);
+    return unless(
+        request ->
+            holds(request, new TokenReads.AreStoredHere(request.capabilities().aclResolver())),
+        endpoint);
   }
 
   /// For writes of an existing token. An unknown token may be a global one that is not replicated.

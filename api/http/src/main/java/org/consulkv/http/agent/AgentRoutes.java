@@ -161,7 +161,7 @@ public final class AgentRoutes {
       throw ApiRequest.badRequest("this is a client agent; probe /v1/status/leader instead");
     }
     request.run(
-        new Readiness.Probe(agent.awaitsInitialTokens()),
+        new Readiness.Probe(request.capabilities().raft(), agent.awaitsInitialTokens()),
         readiness ->
             request.send(
                 request

@@ -6,6 +6,7 @@ import static org.consulkv.http.connect.ConnectRequests.guarded;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -20,6 +21,7 @@ import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.server.mesh.ca.CaConfiguration;
 import org.consulkv.server.mesh.ca.CaJson;
 import org.consulkv.server.mesh.ca.CaOperations;
+import org.consulkv.server.mesh.ca.ServiceAuthority;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The roots and the configuration of the certificate authority for services.
@@ -29,9 +31,12 @@ public final class CaRoutes {
       ResponseFormat.json(CaJson.CONFIGURATION::write);
 
   private final ReadHandler reading;
+  private final Supplier<ServiceAuthority> authority;
 
-  public CaRoutes(ReadHandler reading) {
+  /// @param authority fails on a client agent, which forwards these requests
+  public CaRoutes(ReadHandler reading, Supplier<ServiceAuthority> authority) {
     this.reading = reading;
+    this.authority = authority;
   }
 
   public void addTo(Routes routes) {
@@ -48,7 +53,7 @@ public final class CaRoutes {
   }
 
   /// Runs the step when the authority exists, or forwards the request to the leader to create it.
-  static void whenCreated(ApiRequest request, Runnable step) {
+  void whenCreated(ApiRequest request, Runnable step) {
     if (request
         .api()
         .operations()
@@ -57,7 +62,7 @@ public final class CaRoutes {
         .isPresent()) {
       step.run();
     } else if (!request.api().routing().forwardsToLeader(request)) {
-      request.run(new CaOperations.GetOrCreate(), _ -> step.run());
+      request.run(new CaOperations.GetOrCreate(authority.get()), _ -> step.run());
     }
   }
 
@@ -70,7 +75,7 @@ public final class CaRoutes {
 
   private void configure(ApiRequest request) {
     var wanted = request.decode(ConnectRequests.UNDECODABLE, CaJson.CONFIGURATION::read);
-    request.run(new CaOperations.Configure(wanted), _ -> request.ok());
+    request.run(new CaOperations.Configure(authority.get(), wanted), _ -> request.ok());
   }
 
   private void roots(ApiRequest request) {

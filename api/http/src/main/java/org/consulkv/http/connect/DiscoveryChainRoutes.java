@@ -26,9 +26,11 @@ public final class DiscoveryChainRoutes {
           (json, compiled) -> ConfigJson.write(json, Fields.NONE.with("Chain", compiled.chain())));
 
   private final ReadHandler reading;
+  private final CaRoutes ca;
 
-  public DiscoveryChainRoutes(ReadHandler reading) {
+  public DiscoveryChainRoutes(ReadHandler reading, CaRoutes ca) {
     this.reading = reading;
+    this.ca = ca;
   }
 
   public void addTo(Routes routes) {
@@ -55,6 +57,6 @@ public final class DiscoveryChainRoutes {
             new ChainCompiler.Request(
                 request.restText(), requested.isEmpty() ? own : requested, own, overrides));
     ReadOptions options = reading.cached(request, reading.options(request), query);
-    CaRoutes.whenCreated(request, () -> reading.answer(request, options, query, FORMAT));
+    ca.whenCreated(request, () -> reading.answer(request, options, query, FORMAT));
   }
 }

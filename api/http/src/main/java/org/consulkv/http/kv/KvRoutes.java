@@ -193,7 +193,13 @@ public final class KvRoutes {
       write = new KvCommand.Set(key, value, flags);
     }
     boolean reportsFence = !ttl.isZero() || query.has("details");
-    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(request));
+    var put =
+        new KvWrites.Put(
+            request.capabilities().lockDelays(),
+            write,
+            ttl,
+            reportsFence,
+            BindingReader.fromParameters(request));
     request.run(put, outcome -> answerPut(request, outcome));
   }
 
@@ -235,7 +241,11 @@ public final class KvRoutes {
     refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
     String status = query.value("status").orElse("passing");
     request.run(
-        new KeyCheckOperations.Heartbeat(new Key(request.rest()), status, query.first("note")),
+        new KeyCheckOperations.Heartbeat(
+            request.capabilities().keyChecks(),
+            new Key(request.rest()),
+            status,
+            query.first("note")),
         _ -> request.json(json -> json.writeBoolean(true)));
   }
 

@@ -43,6 +43,7 @@ record KvSyncRoutes(long maxValueBytes) {
     request.api().routing().require(request);
     request.respond(
         new KvSync(
+            request.capabilities().syncs(),
             new Key(request.rest()),
             cas,
             query.first("message"),

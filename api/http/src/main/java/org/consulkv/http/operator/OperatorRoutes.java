@@ -6,6 +6,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -13,6 +14,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.server.Capabilities;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.autopilot.AutopilotOperations;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
@@ -40,7 +42,8 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             Guard.OPERATOR_READ,
-            afterBarrier(new RaftOperations.Configuration(), RaftConfiguration.JSON));
+            afterBarrier(
+                server -> new RaftOperations.Configuration(server.raft()), RaftConfiguration.JSON));
     routes.at("/v1/operator/raft/peer").on("DELETE", WRITE, OperatorRoutes::removePeer);
     routes
         .at("/v1/operator/raft/transfer-leader")
@@ -59,7 +62,9 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             Guard.of("operator:read", _ -> AutopilotOperations.READ),
-            afterBarrier(new AutopilotOperations.Configuration(), AutopilotJson.CONFIG))
+            afterBarrier(
+                server -> new AutopilotOperations.Configuration(server.autopilotConfig()),
+                AutopilotJson.CONFIG))
         .on(
             "PUT",
             Guard.of("operator:write", _ -> AutopilotOperations.WRITE),
@@ -73,27 +78,36 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             READ,
-            request -> request.respond(new AutopilotOperations.State(), AutopilotJson.STATE))
+            request ->
+                request.respond(
+                    new AutopilotOperations.State(request.capabilities().autopilot()),
+                    AutopilotJson.STATE))
         .answeredBy(Route.Scope.LEADER);
   }
 
-  private <R> Route.Endpoint afterBarrier(Action<R> action, JsonType<R> type) {
+  private <R> Route.Endpoint afterBarrier(
+      Function<Capabilities, Action<R>> action, JsonType<R> type) {
     return request -> {
       var options = new ReadOptions(ReadOptions.of(request).consistency(), 0, Duration.ZERO);
       request.api().routing().require(request);
-      reading.afterBarrier(request, options, () -> request.respond(action, type));
+      reading.afterBarrier(
+          request, options, () -> request.respond(action.apply(request.capabilities()), type));
     };
   }
 
   private static void removePeer(ApiRequest request) {
     request.run(
-        new RaftOperations.Remove(request.query().first("id"), request.query().first("address")),
+        new RaftOperations.Remove(
+            request.capabilities().raft(),
+            request.query().first("id"),
+            request.query().first("address")),
         _ -> request.ok());
   }
 
   private static void transferLeader(ApiRequest request) {
     request.run(
-        new RaftOperations.TransferLeader(request.query().first("id")),
+        new RaftOperations.TransferLeader(
+            request.capabilities().raft(), request.query().first("id")),
         _ -> request.json(json -> FLAG.inside("Success").write(json, true)));
   }
 
@@ -101,7 +115,9 @@ public record OperatorRoutes(ReadHandler reading) {
     AutopilotConfig config =
         request.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
     request.respond(
-        new AutopilotOperations.Configure(config, cas(request.query().first("cas"))), FLAG);
+        new AutopilotOperations.Configure(
+            request.capabilities().autopilotConfig(), config, cas(request.query().first("cas"))),
+        FLAG);
   }
 
   private static OptionalLong cas(String text) {
@@ -117,7 +133,7 @@ public record OperatorRoutes(ReadHandler reading) {
 
   private static void health(ApiRequest request) {
     request.run(
-        new AutopilotOperations.Health(),
+        new AutopilotOperations.Health(request.capabilities().autopilot()),
         health ->
             request.json(
                 request.reply(health.healthy() ? 200 : UNHEALTHY),

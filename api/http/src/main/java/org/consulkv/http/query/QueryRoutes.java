@@ -124,7 +124,9 @@ public final class QueryRoutes {
 
   private void create(ApiRequest request) {
     request.run(
-        body(request, QueryOperations.Create::new),
+        body(
+            request,
+            (id, query) -> new QueryOperations.Create(request.capabilities().queries(), id, query)),
         id -> request.json(json -> TEXT.inside("ID").write(json, id.text())));
   }
 
@@ -144,7 +146,8 @@ public final class QueryRoutes {
 
   private void explain(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    var explain = new QueryOperations.Explain(name(request, EXPLAIN));
+    var explain =
+        new QueryOperations.Explain(request.capabilities().queries(), name(request, EXPLAIN));
     Consumer<PreparedQuery> answer =
         query ->
             request.json(
@@ -192,7 +195,9 @@ public final class QueryRoutes {
       plain(request, 500, String.valueOf(e.getMessage()));
       return;
     }
-    var execute = new QueryOperations.Execute(name(request, EXECUTE), executeOptions);
+    var execute =
+        new QueryOperations.Execute(
+            request.capabilities().queries(), name(request, EXECUTE), executeOptions);
     request.api().routing().require(request);
     reading.afterBarrier(
         request,

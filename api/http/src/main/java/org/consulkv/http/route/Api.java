@@ -8,6 +8,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.acl.Authenticator;
+import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.OperationExecutor;
@@ -21,18 +22,21 @@ public final class Api {
   private final RequestRouting routing;
   private final Authenticator access;
   private final Optional<OperationExecutor> operations;
+  private final Optional<Capabilities> capabilities;
   private final byte[] commonHeaders;
 
-  /// @param operations empty on a client agent
+  /// @param operations empty on a client agent, as are the capabilities
   public Api(
       ApiConfig config,
       RequestRouting routing,
       Authenticator access,
-      Optional<OperationExecutor> operations) {
+      Optional<OperationExecutor> operations,
+      Optional<Capabilities> capabilities) {
     this.config = config;
     this.routing = routing;
     this.access = access;
     this.operations = operations;
+    this.capabilities = capabilities;
     String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
     commonHeaders = policy.getBytes(ISO_8859_1);
   }
@@ -52,6 +56,10 @@ public final class Api {
   /// The executor of this server. Client agents forward the requests that need it.
   public OperationExecutor operations() {
     return operations.orElseThrow(() -> new IllegalStateException("a client agent has no state"));
+  }
+
+  Capabilities capabilities() {
+    return capabilities.orElseThrow(() -> new IllegalStateException("a client agent has no state"));
   }
 
   /// A response with the headers that all endpoints share.

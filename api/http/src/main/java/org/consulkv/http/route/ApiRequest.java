@@ -17,6 +17,7 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -194,6 +195,12 @@ public final class ApiRequest {
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
   public boolean hasToken() {
     return isAuthenticated() && !effectiveToken().isEmpty();
+  }
+
+  /// The objects that the constructors of this server's operations need.
+  public Capabilities capabilities() {
+    api.routing().require(this);
+    return api.capabilities();
   }
 
   /// Runs an operation on this server, and passes its result to `then` on the event loop.

@@ -55,7 +55,8 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   }
 
   private static void schedule(ApiRequest request) {
-    request.respond(new ScheduleStatus.Get(), ScheduleStatus.JSON);
+    request.respond(
+        new ScheduleStatus.Get(request.capabilities().snapshots()), ScheduleStatus.JSON);
   }
 
   private void save(ApiRequest request) {
@@ -63,7 +64,9 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     Consistency consistency =
         request.query().has("stale") ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
-    var save = new SnapshotOperations.Save(target(request.query().first("format")));
+    var save =
+        new SnapshotOperations.Save(
+            request.capabilities().snapshots(), target(request.query().first("format")));
     request.api().routing().require(request);
     reading.afterBarrier(
         request, options, () -> request.run(save, export -> send(request, options, export)));
@@ -105,12 +108,18 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
 
   private void restore(ApiRequest request) {
     boolean force = flag(request, "force");
-    request.run(new SnapshotOperations.Restore(archive(request), spool, force), _ -> request.ok());
+    request.run(
+        new SnapshotOperations.Restore(
+            request.capabilities().snapshots(), archive(request), spool, force),
+        _ -> request.ok());
   }
 
   private void follow(ApiRequest request) {
     boolean overwrite = flag(request, "overwrite");
-    request.respond(new SnapshotOperations.Follow(archive(request), spool, overwrite), REPORT);
+    request.respond(
+        new SnapshotOperations.Follow(
+            request.capabilities().snapshots(), archive(request), spool, overwrite),
+        REPORT);
   }
 
   private static InputStream archive(ApiRequest request) {

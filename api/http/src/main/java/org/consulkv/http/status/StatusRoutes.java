@@ -3,6 +3,7 @@ package org.consulkv.http.status;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
+import java.util.function.Function;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
@@ -17,14 +18,15 @@ public final class StatusRoutes {
   private StatusRoutes() {}
 
   public static void addTo(Routes routes) {
-    routes.at("/v1/status/leader").on("GET", Guard.NONE, of(new RaftOperations.Leader(), TEXT));
-    routes.at("/v1/status/peers").on("GET", Guard.NONE, of(new RaftOperations.Peers(), TEXTS));
+    routes.at("/v1/status/leader").on("GET", Guard.NONE, of(RaftOperations.Leader::new, TEXT));
+    routes.at("/v1/status/peers").on("GET", Guard.NONE, of(RaftOperations.Peers::new, TEXTS));
   }
 
-  private static <R> Route.Endpoint of(Action<R> action, JsonType<R> type) {
+  private static <R> Route.Endpoint of(
+      Function<RaftOperations, Action<R>> action, JsonType<R> type) {
     return request -> {
       ReadOptions _ = ReadOptions.of(request); // refuses contradictory parameters
-      request.respond(action, type);
+      request.respond(action.apply(request.capabilities().raft()), type);
     };
   }
 }

@@ -69,7 +69,11 @@ public final class TxnRoutes {
 
   private static void write(ApiRequest request, TxnCommand transaction, long requestBytes) {
     request.run(
-        new TxnOperations.MayExceed(HttpLimits.WHOLE_ANSWER_BYTES, transaction, requestBytes),
+        new TxnOperations.MayExceed(
+            request.capabilities().transactions(),
+            HttpLimits.WHOLE_ANSWER_BYTES,
+            transaction,
+            requestBytes),
         isLong -> {
           if (isLong) {
             Response.requireRoom();
@@ -78,7 +82,7 @@ public final class TxnRoutes {
             }
           }
           request.run(
-              new TxnOperations.Run(transaction),
+              new TxnOperations.Run(request.capabilities().transactions(), transaction),
               result ->
                   request.json(
                       reply(request, result),
@@ -100,7 +104,11 @@ public final class TxnRoutes {
         };
     routing.require(request);
     reading.afterBarrier(
-        request, options, () -> request.run(new TxnOperations.Run(transaction), answer));
+        request,
+        options,
+        () ->
+            request.run(
+                new TxnOperations.Run(request.capabilities().transactions(), transaction), answer));
   }
 
   private static Response reply(ApiRequest request, TxnResult result) {

@@ -130,7 +130,11 @@ public final class BrowsingRoutes {
   private void tokenRules(ApiRequest request) {
     ReadOptions options = reading.options(request);
     request.api().routing().require(request);
-    var read = new RuleReports.OfToken(request.restText(), request.query().first("name"));
+    var read =
+        new RuleReports.OfToken(
+            request.capabilities().aclResolver(),
+            request.restText(),
+            request.query().first("name"));
     reading.afterBarrier(
         request,
         options,

@@ -23,7 +23,7 @@ public final class AutopilotOperations {
 
   private AutopilotOperations() {}
 
-  public record Configuration() implements Action<AutopilotConfig> {
+  public record Configuration(AutopilotConfigStore configs) implements Action<AutopilotConfig> {
     @Override
     public Permission permission(Context context) {
       return READ;
@@ -31,12 +31,13 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<AutopilotConfig> run(Context context) {
-      return completedFuture(context.component(AutopilotConfigStore.class).current());
+      return completedFuture(configs.current());
     }
   }
 
   /// As [AutopilotConfigStore#set].
-  public record Configure(AutopilotConfig config, OptionalLong expectedIndex)
+  public record Configure(
+      AutopilotConfigStore configs, AutopilotConfig config, OptionalLong expectedIndex)
       implements Action<Boolean> {
     @Override
     public Permission permission(Context context) {
@@ -45,11 +46,11 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return context.component(AutopilotConfigStore.class).set(config, expectedIndex);
+      return configs.set(config, expectedIndex);
     }
   }
 
-  public record Health() implements Action<ClusterHealth> {
+  public record Health(Autopilot autopilot) implements Action<ClusterHealth> {
     @Override
     public Permission permission(Context context) {
       return READ;
@@ -57,7 +58,7 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<ClusterHealth> run(Context context) {
-      return completedFuture(context.component(Autopilot.class).health());
+      return completedFuture(autopilot.health());
     }
   }
 
@@ -67,7 +68,7 @@ public final class AutopilotOperations {
   /// @param servers by id
   public record ClusterState(ClusterHealth health, Map<String, ServerState> servers) {}
 
-  public record State() implements Action<ClusterState> {
+  public record State(Autopilot autopilot) implements Action<ClusterState> {
     @Override
     public Permission permission(Context context) {
       return READ;
@@ -75,7 +76,7 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<ClusterState> run(Context context) {
-      ClusterHealth health = context.component(Autopilot.class).health();
+      ClusterHealth health = autopilot.health();
       Map<String, ServerState> servers = new LinkedHashMap<>();
       for (ClusterHealth.ServerHealth server : health.servers()) {
         Map<String, String> meta =

@@ -3,7 +3,6 @@ package org.consulkv.server.cluster.embedding;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Permission;
@@ -13,7 +12,6 @@ import org.consulkv.state.Command;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /// The operations with which a program that embeds servers controls them in its tests. No endpoint
@@ -53,34 +51,28 @@ public final class TestControls {
     }
 
     private static Optional<Duration> nextExpiry(Context context) {
-      return KvQueries.nextExpiry(context.component(Store.class).snapshot(), WatchSet.NONE);
+      return KvQueries.nextExpiry(context.store().snapshot(), WatchSet.NONE);
     }
   }
 
   /// Runs [KeyCheckMaintenance#expireChecks], and returns whether it has succeeded.
-  public record ExpireKeyChecks() implements Control<Boolean> {
+  public record ExpireKeyChecks(KeyCheckMaintenance keyChecks) implements Control<Boolean> {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return context
-          .component(KeyCheckMaintenance.class)
-          .expireChecks()
-          .handle((_, failure) -> failure == null);
+      return keyChecks.expireChecks().handle((_, failure) -> failure == null);
     }
   }
 
   /// Ends the lock delays of this server.
-  public record ClearLockDelays() implements Control<Void> {
+  public record ClearLockDelays(LockDelays lockDelays) implements Control<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
-      context.component(LockDelays.class).clear();
+      lockDelays.clear();
       return CompletableFuture.completedFuture(null);
     }
   }
 
   private static CompletableFuture<Boolean> commits(Context context, Command command) {
-    return context
-        .component(CommandProposer.class)
-        .proposeAsLeader(command)
-        .handle((_, failure) -> failure == null);
+    return context.proposer().proposeAsLeader(command).handle((_, failure) -> failure == null);
   }
 }

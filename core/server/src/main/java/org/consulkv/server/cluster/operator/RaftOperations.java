@@ -24,7 +24,6 @@ import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.Checksum;
-import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /// Shows and changes the Raft group for operators. Changes require that this server is the leader.
@@ -55,7 +54,7 @@ public final class RaftOperations {
     this.removing = removing;
   }
 
-  public record Configuration() implements Action<RaftConfiguration> {
+  public record Configuration(RaftOperations raft) implements Action<RaftConfiguration> {
     @Override
     public boolean usesState() {
       return false;
@@ -68,12 +67,12 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<RaftConfiguration> run(Context context) {
-      return completedFuture(context.component(RaftOperations.class).configuration());
+      return completedFuture(raft.configuration());
     }
   }
 
   /// The address of the leader as in [RaftOperations#leader]. It is public, as in Consul.
-  public record Leader() implements Action<String> {
+  public record Leader(RaftOperations raft) implements Action<String> {
     @Override
     public boolean usesState() {
       return false;
@@ -86,12 +85,12 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<String> run(Context context) {
-      return completedFuture(context.component(RaftOperations.class).leader());
+      return completedFuture(raft.leader());
     }
   }
 
   /// The addresses of all members. They are public, as in Consul.
-  public record Peers() implements Action<List<String>> {
+  public record Peers(RaftOperations raft) implements Action<List<String>> {
     @Override
     public boolean usesState() {
       return false;
@@ -105,14 +104,12 @@ public final class RaftOperations {
     @Override
     public CompletableFuture<List<String>> run(Context context) {
       return completedFuture(
-          context.component(RaftOperations.class).configuration().servers().stream()
-              .map(RaftConfiguration.Server::address)
-              .toList());
+          raft.configuration().servers().stream().map(RaftConfiguration.Server::address).toList());
     }
   }
 
   /// Removes a server by its id or its address; the other one is empty.
-  public record Remove(String id, String address) implements Action<Void> {
+  public record Remove(RaftOperations raft, String id, String address) implements Action<Void> {
     @Override
     public void validate() {
       if (id.isEmpty() == address.isEmpty()) {
@@ -132,13 +129,12 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      RaftOperations raft = context.component(RaftOperations.class);
       return id.isEmpty() ? raft.remove("address", address) : raft.remove("id", id);
     }
   }
 
   /// @param id the new leader; empty for any voter that is up to date
-  public record TransferLeader(String id) implements Action<Void> {
+  public record TransferLeader(RaftOperations raft, String id) implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_WRITE;
@@ -146,7 +142,7 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      return context.component(RaftOperations.class).transferLeader(id);
+      return raft.transferLeader(id);
     }
   }
 
@@ -165,7 +161,7 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<List<Checksum>> run(Context context) {
-      return completedFuture(context.component(Store.class).checksums().sample());
+      return completedFuture(context.store().checksums().sample());
     }
   }
 

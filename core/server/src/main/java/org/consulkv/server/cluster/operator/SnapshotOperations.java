@@ -131,7 +131,7 @@ public final class SnapshotOperations {
       return CompletableFuture.supplyAsync(
           () -> {
             try {
-              return runBlocking(context.component(SnapshotOperations.class), context.caller());
+              return runBlocking(context.caller());
             } catch (IOException e) {
               throw new UncheckedIOException("failed to close an archive", e);
             }
@@ -139,7 +139,7 @@ public final class SnapshotOperations {
           THREADS);
     }
 
-    R runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException;
+    R runBlocking(Caller caller) throws IOException;
   }
 
   /// An archive, and the number of objects of each kind that its format cannot hold.
@@ -148,19 +148,20 @@ public final class SnapshotOperations {
   /// As [SnapshotOperations#save].
   ///
   /// @param consul the servers of HashiCorp Consul whose format to use; empty for our own
-  public record Save(Optional<ConsulExport.Target> consul) implements OnArchive<Export> {
-    public Save(boolean forConsul) {
-      this(forConsul ? Optional.of(ConsulExport.Target.DEFAULT) : Optional.empty());
+  public record Save(SnapshotOperations snapshots, Optional<ConsulExport.Target> consul)
+      implements OnArchive<Export> {
+    public Save(SnapshotOperations snapshots, boolean forConsul) {
+      this(snapshots, forConsul ? Optional.of(ConsulExport.Target.DEFAULT) : Optional.empty());
     }
 
     @Override
-    public Export runBlocking(SnapshotOperations snapshots, Caller caller) {
-      Export export = export(snapshots);
+    public Export runBlocking(Caller caller) {
+      Export export = export();
       snapshots.lastSaved = snapshots.clock.now();
       return export;
     }
 
-    private Export export(SnapshotOperations snapshots) {
+    private Export export() {
       if (consul.isEmpty()) {
         return new Export(snapshots.save(), Map.of());
       }
@@ -181,9 +182,11 @@ public final class SnapshotOperations {
   /// @param archive is closed at the end
   /// @param spool directory for temporary files
   /// @param force whether to accept [ConversionReport#lostProtections]
-  public record Restore(InputStream archive, Path spool, boolean force) implements OnArchive<Void> {
+  public record Restore(
+      SnapshotOperations snapshots, InputStream archive, Path spool, boolean force)
+      implements OnArchive<Void> {
     @Override
-    public Void runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException {
+    public Void runBlocking(Caller caller) throws IOException {
       try (archive) {
         snapshots.restore(caller, archive, spool, force);
         return null;
@@ -196,11 +199,11 @@ public final class SnapshotOperations {
   /// copy.
   ///
   /// @param overwrite whether to discard such changes instead
-  public record Follow(InputStream archive, Path spool, boolean overwrite)
+  public record Follow(
+      SnapshotOperations snapshots, InputStream archive, Path spool, boolean overwrite)
       implements OnArchive<ConversionReport> {
     @Override
-    public ConversionReport runBlocking(SnapshotOperations snapshots, Caller caller)
-        throws IOException {
+    public ConversionReport runBlocking(Caller caller) throws IOException {
       try (archive) {
         return snapshots.follow(caller, archive, spool, overwrite);
       }

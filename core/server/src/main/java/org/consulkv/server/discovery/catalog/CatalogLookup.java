@@ -56,7 +56,7 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
       index = Math.max(index, state.lastIndex(CatalogTables.CHECKS));
       index = Math.max(index, state.lastIndex(QueryTable.TABLE));
       index = Math.max(index, state.lastIndex(ConfigTable.TABLE));
-      return new Indexed<>(index, context.component(Store.class).generation());
+      return new Indexed<>(index, context.store().generation());
     }
   }
 }

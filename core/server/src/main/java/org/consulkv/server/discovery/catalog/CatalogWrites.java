@@ -16,7 +16,6 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
-import org.consulkv.state.store.Store;
 
 /// The only way for clients and agents to register and deregister.
 public final class CatalogWrites {
@@ -53,7 +52,7 @@ public final class CatalogWrites {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      return run(context, context.component(Store.class)::snapshot);
+      return run(context, context.store()::snapshot);
     }
 
     CompletableFuture<Void> run(Context context, Supplier<Snapshot> state) {
@@ -79,7 +78,7 @@ public final class CatalogWrites {
               yield RegistrationValidator.checked(deregister);
             }
           };
-      CommandProposer writes = context.component(CommandProposer.class);
+      CommandProposer writes = context.proposer();
       return (automatic ? writes.automatic() : writes)
           .propose(command, CommandProposer.NO_AUTHOR, access.owners());
     }

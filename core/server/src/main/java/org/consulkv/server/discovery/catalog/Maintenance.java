@@ -21,7 +21,6 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /// Maintenance mode of any node or instance in the catalog (ADR 0531).
@@ -141,7 +140,7 @@ public final class Maintenance {
 
     /// Keeps the first reason, as agents do.
     private CompletableFuture<Void> write(Context context, Check check) {
-      Snapshot state = context.component(Store.class).snapshot();
+      Snapshot state = context.store().snapshot();
       if (!enable) {
         // The owner in the command stands for the permission, also if the check is gone already.
         return context

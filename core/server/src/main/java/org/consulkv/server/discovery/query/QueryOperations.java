@@ -26,7 +26,6 @@ import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 
 /// The operations on prepared queries. A query without a name may be used by anyone who knows its
 /// id, but only callers with `acl:write` see it in lists. Only these callers see the tokens of
@@ -56,7 +55,8 @@ public final class QueryOperations {
   /// Creates a query with a new id.
   ///
   /// @param id must be empty
-  public record Create(String id, PreparedQuery query) implements Action<QueryId> {
+  public record Create(PreparedQueries queries, String id, PreparedQuery query)
+      implements Action<QueryId> {
     @Override
     public void validate() {
       if (!id.isEmpty()) {
@@ -76,7 +76,7 @@ public final class QueryOperations {
 
     @Override
     public CompletableFuture<QueryId> run(Context context) {
-      QueryId unused = context.component(PreparedQueries.class).unusedId(context.snapshot());
+      QueryId unused = queries.unusedId(context.snapshot());
       return context
           .propose(put(query.withId(unused)))
           .thenAccept(QueryOperations::requireApplied)
@@ -127,7 +127,7 @@ public final class QueryOperations {
     QueryId id = idForWrite(text);
     return CommandProposer.untilOwnersHold(
             () -> {
-              Snapshot state = context.component(Store.class).snapshot();
+              Snapshot state = context.store().snapshot();
               PreparedQuery stored =
                   QueryQueries.get(state, WatchSet.NONE, id)
                       .value()
@@ -136,7 +136,7 @@ public final class QueryOperations {
               context.caller().require(to(Access.WRITE, stored).concealingName());
               Ownership name = Ownership.of(state, Ownership.Kind.QUERY, "", id.text());
               return context
-                  .component(CommandProposer.class)
+                  .proposer()
                   .propose(command.apply(stored), CommandProposer.NO_AUTHOR, List.of(name));
             })
         .thenAccept(QueryOperations::requireApplied);
@@ -145,7 +145,7 @@ public final class QueryOperations {
   /// Executes a query, in other datacenters if this one has no matching instances. The result is
   /// filtered with the query's token, or else with that of the options. It is empty if the query
   /// does not exist.
-  public record Execute(String nameOrId, ExecuteOptions options)
+  public record Execute(PreparedQueries queries, String nameOrId, ExecuteOptions options)
       implements Action<Optional<QueryResult>> {
     @Override
     public Permission permission(Context context) {
@@ -154,15 +154,13 @@ public final class QueryOperations {
 
     @Override
     public CompletableFuture<Optional<QueryResult>> run(Context context) {
-      return context
-          .component(PreparedQueries.class)
-          .executeAnywhere(context.snapshot(), nameOrId, options);
+      return queries.executeAnywhere(context.snapshot(), nameOrId, options);
     }
   }
 
   /// As [Execute], in this datacenter only. Cannot block, and so finds no template with a regular
   /// expression.
-  public record ExecuteLocally(String nameOrId, ExecuteOptions options)
+  public record ExecuteLocally(PreparedQueries queries, String nameOrId, ExecuteOptions options)
       implements Read<Optional<QueryResult>> {
     @Override
     public Permission permission(Context context) {
@@ -181,14 +179,14 @@ public final class QueryOperations {
           state.index(),
           PreparedQueries.needsRegex(state, nameOrId)
               ? Optional.empty()
-              : context.component(PreparedQueries.class).execute(state, nameOrId, options));
+              : queries.execute(state, nameOrId, options));
     }
   }
 
   /// Executes a query of another datacenter in this one, with the caller's permissions.
   ///
   /// @param query with its placeholders replaced
-  public record ExecuteRemote(PreparedQuery query, ExecuteOptions options)
+  public record ExecuteRemote(PreparedQueries queries, PreparedQuery query, ExecuteOptions options)
       implements Read<List<Health>> {
     @Override
     public Permission permission(Context context) {
@@ -204,11 +202,7 @@ public final class QueryOperations {
     public Indexed<List<Health>> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
       return new Indexed<>(
-          state.index(),
-          context
-              .component(PreparedQueries.class)
-              .execute(state, query, options, context.authorizer())
-              .nodes());
+          state.index(), queries.execute(state, query, options, context.authorizer()).nodes());
     }
   }
 
@@ -243,7 +237,8 @@ public final class QueryOperations {
   }
 
   /// The query that a name or id resolves to, or none.
-  public record Explain(String nameOrId) implements Action<List<PreparedQuery>> {
+  public record Explain(PreparedQueries queries, String nameOrId)
+      implements Action<List<PreparedQuery>> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -252,8 +247,7 @@ public final class QueryOperations {
     @Override
     public CompletableFuture<List<PreparedQuery>> run(Context context) {
       Authorizer caller = context.caller().authorizer();
-      return context
-          .component(PreparedQueries.class)
+      return queries
           .resolveAsync(context.snapshot(), nameOrId)
           .thenApply(found -> found.stream().toList())
           .thenApply(found ->

@@ -3,8 +3,13 @@ package org.consulkv.server.engine.operation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -18,12 +23,12 @@ import org.consulkv.state.store.Store;
 public final class Context {
   private final Caller caller;
   private final Snapshot snapshot;
-  private final Components components;
+  private final Engine engine;
 
-  Context(Caller caller, Snapshot snapshot, Components components) {
+  Context(Caller caller, Snapshot snapshot, Engine engine) {
     this.caller = caller;
     this.snapshot = snapshot;
-    this.components = components;
+    this.engine = engine;
   }
 
   public Caller caller() {
@@ -38,28 +43,57 @@ public final class Context {
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
-        grants -> component(CommandProposer.class).propose(command, caller::accessor, grants);
+        grants -> engine.proposer.propose(command, caller::accessor, grants);
     return propose
         .apply(List.of())
         .thenCompose(outcome ->
-            component(ProbePermissions.class)
-                .authorize(
-                    outcome,
-                    caller.authorizer(),
-                    propose,
-                    (_, denial) -> {
-                      throw caller.denied(denial);
-                    }));
+            engine.probePermissions.authorize(
+                outcome,
+                caller.authorizer(),
+                propose,
+                (_, denial) -> {
+                  throw caller.denied(denial);
+                }));
   }
 
   /// Completes with the result when the store has settled. The next write of a caller that has
   /// deleted a tree then finds the memory free.
   public <T> CompletableFuture<T> afterSettling(T result) {
-    return CompletableFuture.supplyAsync(() -> result, component(Store.class)::afterSettling);
+    return CompletableFuture.supplyAsync(() -> result, engine.store::afterSettling);
   }
 
-  /// One of the server's [Components].
-  public <T> T component(Class<T> type) {
-    return components.get(type);
+  /// The timeline of a state of this server.
+  public Timeline timeline(Snapshot state) {
+    return Timeline.of(engine.cluster.get(), state);
+  }
+
+  /// For commands that [#propose] does not fit, such as those with conditions on owners.
+  public CommandProposer proposer() {
+    return engine.proposer;
+  }
+
+  /// Has the latest state, which may be newer than [#snapshot].
+  public Store store() {
+    return engine.store;
+  }
+
+  public ReadBarrier reads() {
+    return engine.reads;
+  }
+
+  public ProbePermissions probePermissions() {
+    return engine.probePermissions;
+  }
+
+  public AclSettings aclSettings() {
+    return engine.aclSettings;
+  }
+
+  public Clock clock() {
+    return engine.clock;
+  }
+
+  public RandomSource random() {
+    return engine.random;
   }
 }

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class OperationExecutor {
   private final ReadBarrier reads;
   private final BlockingQueries blocking;
-  private final Components components;
+  private final Engine engine;
 
-  public OperationExecutor(ReadBarrier reads, BlockingQueries blocking, Components components) {
+  public OperationExecutor(ReadBarrier reads, BlockingQueries blocking, Engine engine) {
     this.reads = reads;
     this.blocking = blocking;
-    this.components = components;
+    this.engine = engine;
   }
 
   /// Runs an action. The future may complete on a thread of the log, which must not be blocked.
@@ -65,7 +65,7 @@ public final class OperationExecutor {
     Authorizer rules = caller.authorizer();
     Authorizer restriction = read.filter().passesAll().test(rules) ? null : rules;
     return new PreparedRead<>(
-        new FilteredQuery<>(read, restriction, encoder, components), reads, blocking);
+        new FilteredQuery<>(read, restriction, encoder, engine), reads, blocking);
   }
 
   private static void validate(Caller caller, Operation operation) {
@@ -81,7 +81,7 @@ public final class OperationExecutor {
 
   private Context context(Caller caller, Operation operation) {
     return new Context(
-        caller, operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot(), components);
+        caller, operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot(), engine);
   }
 
   /// As [ReadBarrier#barrier].
@@ -163,17 +163,14 @@ public final class OperationExecutor {
 
   /// @param restriction null for all callers that get the whole result, so that they share it
   private record FilteredQuery<T, R>(
-      Read<T> read,
-      @Nullable Authorizer restriction,
-      ResultEncoder<T, R> encoder,
-      Components components)
+      Read<T> read, @Nullable Authorizer restriction, ResultEncoder<T, R> encoder, Engine engine)
       implements BlockingQuery<R> {
     @Override
     @SuppressWarnings("ReferenceEquality") // a filter returns the same object if it removes nothing
     public Indexed<R> evaluate(Snapshot snapshot, WatchSet watches) {
       ResultFilter<T> filter = read.filter();
       Authorizer rules = restriction == null ? Authorizer.UNRESTRICTED : restriction;
-      var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, components);
+      var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, engine);
       Indexed<T> found = read.evaluate(context);
       T kept = restriction == null ? found.value() : filter.keep().apply(rules, found.value());
       boolean filtered = context.hasHidden() || (kept != found.value() && encoder.reportsRemoval());

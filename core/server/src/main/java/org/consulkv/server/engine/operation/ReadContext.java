@@ -1,8 +1,12 @@
 package org.consulkv.server.engine.operation;
 
+import org.consulkv.ports.Clock;
+import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /// One evaluation of a [Read]. It has no caller, because callers share the result.
@@ -12,15 +16,14 @@ public final class ReadContext {
   private final Snapshot snapshot;
   private final WatchSet watches;
   private final @Nullable Authorizer authorizer;
-  private final Components components;
+  private final Engine engine;
   private boolean hidden;
 
-  ReadContext(
-      Snapshot snapshot, WatchSet watches, @Nullable Authorizer authorizer, Components components) {
+  ReadContext(Snapshot snapshot, WatchSet watches, @Nullable Authorizer authorizer, Engine engine) {
     this.snapshot = snapshot;
     this.watches = watches;
     this.authorizer = authorizer;
-    this.components = components;
+    this.engine = engine;
   }
 
   public Snapshot snapshot() {
@@ -55,8 +58,21 @@ public final class ReadContext {
     return hidden;
   }
 
-  /// One of the server's [Components].
-  public <T> T component(Class<T> type) {
-    return components.get(type);
+  /// The timeline of the [#snapshot].
+  public Timeline timeline() {
+    return Timeline.of(engine.cluster.get(), snapshot);
+  }
+
+  /// For facts about the store itself. Read the state from [#snapshot].
+  public Store store() {
+    return engine.store;
+  }
+
+  public AclSettings aclSettings() {
+    return engine.aclSettings;
+  }
+
+  public Clock clock() {
+    return engine.clock;
   }
 }

@@ -9,7 +9,6 @@ import java.util.function.Predicate;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
@@ -161,7 +160,7 @@ public final class KeyCheckOperations {
         return CompletableFuture.completedFuture(null);
       }
       return context
-          .component(CommandProposer.class)
+          .proposer()
           .automatic()
           .propose(new ExtendedKvCommand.Report(node, changes))
           .thenAccept(_ -> {});
@@ -180,7 +179,8 @@ public final class KeyCheckOperations {
   }
 
   /// Sets the status of a key's TTL check, and restarts its TTL. It runs on the leader.
-  public record Heartbeat(Key key, String status, String note) implements Action<Void> {
+  public record Heartbeat(KeyCheckMaintenance keyChecks, Key key, String status, String note)
+      implements Action<Void> {
     @Override
     public void validate() {
       KvPermissions.requireName(key);
@@ -208,8 +208,7 @@ public final class KeyCheckOperations {
               .orElseThrow(() ->
                   new ApiException(
                       ErrorKind.NOT_FOUND, "The key does not exist or has no TTL check"));
-      return context
-          .component(KeyCheckMaintenance.class)
+      return keyChecks
           .heartbeat(bound, Objects.requireNonNull(bound.binding().own()), status, note)
           .thenAccept(_ -> {});
     }

@@ -23,7 +23,6 @@ import org.consulkv.state.kv.KvApply;
 import org.consulkv.state.kv.ValueTargets;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
@@ -84,7 +83,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
               if (!(outcome instanceof TxnOutcome.Committed)) {
                 throw new ApiException(ErrorKind.CONFLICT, "a key was written meanwhile");
               }
-              return move(context, context.component(Store.class).snapshot());
+              return move(context, context.store().snapshot());
             },
             Thread::startVirtualThread);
   }

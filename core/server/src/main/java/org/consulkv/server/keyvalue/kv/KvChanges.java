@@ -3,7 +3,6 @@ package org.consulkv.server.keyvalue.kv;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.engine.log.Timeline;
-import org.consulkv.server.engine.log.Timelines;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
@@ -12,7 +11,6 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.ResultFilter;
-import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryQueries;
@@ -40,11 +38,10 @@ public record KvChanges(Key prefix, ChangeId after, boolean isFirst)
     // After taking the snapshot, so that it has no write from after a revocation.
     Caller caller = context.caller().current();
     caller.require(permission(context));
-    Store store = context.component(Store.class);
-    Timeline timeline = context.component(Timelines.class).of(snapshot);
+    Store store = context.store();
+    Timeline timeline = context.timeline(snapshot);
     ChangeView view = ChangeView.of(prefix, caller.authorizer(), timeline);
-    long start =
-        context.component(AclSettings.class).enabled() ? replayStart(caller.token(), snapshot) : 0;
+    long start = context.aclSettings().enabled() ? replayStart(caller.token(), snapshot) : 0;
     List<KvChange> changes =
         view.changesAfter(after, snapshot, store.changes())
             .filter(missed -> mayReplay(missed, start))

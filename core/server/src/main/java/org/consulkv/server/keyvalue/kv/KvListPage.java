@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.log.Timelines;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -97,7 +96,7 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
       snapshot = context.snapshot();
       Authorizer caller = context.authorizer();
       readable = key -> caller.allows(Resource.KEY, Access.READ, key.encoded());
-      timeline = context.component(Timelines.class).of(snapshot).id();
+      timeline = context.timeline().id();
       index = indexIn(snapshot, timeline);
       scan = new VersionedScan(snapshot, options.prefix(), index);
     }

@@ -14,7 +14,6 @@ import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
-import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -29,14 +28,14 @@ public final class KvPermissions {
 
   /// Lists are filtered. With `acl.enable_key_list_policy`, they also need a permission.
   public static Permission list(Context context, Key prefix) {
-    return context.component(AclSettings.class).restrictsKeyLists()
+    return context.aclSettings().restrictsKeyLists()
         ? Permission.of(Access.LIST, prefix)
         : Permission.NONE;
   }
 
   /// The access that a caller needs to learn the name of a key that it has not asked for.
   public static Access toSeeNames(ReadContext context) {
-    return context.component(AclSettings.class).restrictsKeyLists() ? Access.LIST : Access.READ;
+    return context.aclSettings().restrictsKeyLists() ? Access.LIST : Access.READ;
   }
 
   /// Reads one key, or all keys with this prefix without exception.

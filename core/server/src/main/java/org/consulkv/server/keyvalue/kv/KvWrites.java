@@ -6,7 +6,6 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
@@ -60,10 +59,14 @@ public final class KvWrites {
   /// @param reportsFence whether the outcome of a lock has its fencing number; always with a TTL
   /// @param binding null to keep the checks that the key has
   public record Put(
-      KvCommand.ValueWrite write, Duration ttl, boolean reportsFence, @Nullable Binding binding)
+      LockDelays lockDelays,
+      KvCommand.ValueWrite write,
+      Duration ttl,
+      boolean reportsFence,
+      @Nullable Binding binding)
       implements OfKey<KvOutcome> {
-    public Put(KvCommand.ValueWrite write) {
-      this(write, Duration.ZERO, false, null);
+    public Put(LockDelays lockDelays, KvCommand.ValueWrite write) {
+      this(lockDelays, write, Duration.ZERO, false, null);
     }
 
     @Override
@@ -79,7 +82,7 @@ public final class KvWrites {
 
     @Override
     public CompletableFuture<KvOutcome> run(Context context) {
-      if (write instanceof KvCommand.Lock && context.component(LockDelays.class).isActive(key())) {
+      if (write instanceof KvCommand.Lock && lockDelays.isActive(key())) {
         return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
       }
       boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
@@ -180,8 +183,7 @@ public final class KvWrites {
   }
 
   private static Permission toBind(Context context, Binding binding) {
-    return KvPermissions.bind(
-        context.snapshot(), context.component(ProbePermissions.class), binding);
+    return KvPermissions.bind(context.snapshot(), context.probePermissions(), binding);
   }
 
   private static Binding confined(Context context, Binding binding) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.server.engine.log.Timeline;
-import org.consulkv.server.engine.log.Timelines;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -73,7 +72,7 @@ public record PassingChanges(Key prefix, String known, PassingSets sets)
   @Override
   public Indexed<Difference> evaluate(ReadContext context) {
     Snapshot snapshot = context.snapshot();
-    Timeline timeline = context.component(Timelines.class).of(snapshot);
+    Timeline timeline = context.timeline();
     ChangeView view = ChangeView.of(prefix, context.authorizer(), timeline);
     List<KvEntry> passing = passing(context);
     // Before the new set is added, which may displace the known one.

@@ -26,7 +26,7 @@ public final class SessionOperations {
   private SessionOperations() {}
 
   /// Creates a session. Its TTL starts when the command has been applied.
-  public record Create(NewSession session) implements Action<SessionId> {
+  public record Create(Sessions sessions, NewSession session) implements Action<SessionId> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SESSION, Access.WRITE, session.node());
@@ -40,8 +40,7 @@ public final class SessionOperations {
     @Override
     public CompletableFuture<SessionId> run(Context context) {
       AuditTrail audit = context.caller().audit();
-      return context
-          .component(Sessions.class)
+      return sessions
           .create(session)
           .thenApply(id -> {
             audit.concerns(() -> List.of("node:" + session.node(), "session:" + id.text()));
@@ -51,7 +50,7 @@ public final class SessionOperations {
   }
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
-  public record Destroy(String id) implements Action<Void> {
+  public record Destroy(Sessions sessions, String id) implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return toWrite(context, id);
@@ -65,12 +64,12 @@ public final class SessionOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      return context.component(Sessions.class).destroy(id);
+      return sessions.destroy(id);
     }
   }
 
   /// Restarts the TTL of a session, on the leader.
-  public record Renew(String id) implements Action<Session> {
+  public record Renew(Sessions sessions, String id) implements Action<Session> {
     @Override
     public Permission permission(Context context) {
       return toWrite(context, id);
@@ -84,8 +83,7 @@ public final class SessionOperations {
     @Override
     public CompletableFuture<Session> run(Context context) {
       return CompletableFuture.completedFuture(
-          context
-              .component(Sessions.class)
+          sessions
               .renew(id)
               .orElseThrow(() ->
                   new ApiException(ErrorKind.NOT_FOUND, "Session id '" + id + "' not found")));

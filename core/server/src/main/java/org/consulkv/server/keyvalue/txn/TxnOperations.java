@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
@@ -21,7 +20,8 @@ public final class TxnOperations {
   private TxnOperations() {}
 
   /// Applies all parts or none. One that only reads runs on any server, after a barrier.
-  public record Run(TxnCommand transaction) implements Action<TxnResult> {
+  public record Run(Transactions transactions, TxnCommand transaction)
+      implements Action<TxnResult> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE; // TxnPermissions authorizes each part
@@ -35,14 +35,13 @@ public final class TxnOperations {
 
     @Override
     public CompletableFuture<TxnResult> run(Context context) {
-      Transactions transactions = context.component(Transactions.class);
       var _ = transactions.check(transaction);
       Caller caller = context.caller();
       Authorizer rules = caller.authorizer();
       CompletableFuture<TxnOutcome> outcome;
       if (transaction.readOnly()) {
         List<Failure> denied =
-            new TxnPermissions(rules, context.snapshot(), context.component(ProbePermissions.class))
+            new TxnPermissions(rules, context.snapshot(), context.probePermissions())
                 .denied(transaction);
         outcome =
             CompletableFuture.completedFuture(
@@ -69,7 +68,8 @@ public final class TxnOperations {
   /// the commit, it would be too late to refuse them or to arrange for streaming.
   ///
   /// @param requestBytes the length of the request
-  public record MayExceed(long limitBytes, TxnCommand transaction, long requestBytes)
+  public record MayExceed(
+      Transactions transactions, long limitBytes, TxnCommand transaction, long requestBytes)
       implements Action<Boolean> {
     @Override
     public Permission permission(Context context) {
@@ -78,13 +78,10 @@ public final class TxnOperations {
 
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      var _ = context.component(Transactions.class).check(transaction);
+      var _ = transactions.check(transaction);
       Snapshot state = context.snapshot();
       return CompletableFuture.completedFuture(
-          new TxnPermissions(
-                      context.caller().authorizer(),
-                      state,
-                      context.component(ProbePermissions.class))
+          new TxnPermissions(context.caller().authorizer(), state, context.probePermissions())
                   .denied(transaction)
                   .isEmpty()
               && ResultSize.mayExceed(limitBytes, state, transaction, requestBytes));

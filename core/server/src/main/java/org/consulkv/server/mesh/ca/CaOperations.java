@@ -2,7 +2,7 @@ package org.consulkv.server.mesh.ca;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
@@ -46,7 +46,7 @@ public final class CaOperations {
   }
 
   /// Returns the public part of the authority and its rate limit. Creates it if there is none.
-  public record GetOrCreate() implements Action<ServiceCa> {
+  public record GetOrCreate(ServiceAuthority authority) implements Action<ServiceCa> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -54,7 +54,7 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<ServiceCa> run(Context context) {
-      return blocking(context, ServiceAuthority::getOrCreate).thenApply(GetOrCreate::forAgents);
+      return blocking(authority::getOrCreate).thenApply(GetOrCreate::forAgents);
     }
 
     public static ServiceCa forAgents(ServiceCa ca) {
@@ -106,7 +106,8 @@ public final class CaOperations {
   }
 
   /// As [ServiceAuthority#configure].
-  public record Configure(CaConfiguration wanted) implements Action<Void> {
+  public record Configure(ServiceAuthority authority, CaConfiguration wanted)
+      implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_WRITE;
@@ -119,7 +120,6 @@ public final class CaOperations {
             ErrorKind.REFUSED,
             "could not initialize provider: unknown CA provider " + Quoting.go(wanted.provider()));
       }
-      ServiceAuthority authority = context.component(ServiceAuthority.class);
       return CompletableFuture.runAsync(
           () -> authority.configure(CaSettings.parse(wanted.config()), wanted.force()),
           Thread::startVirtualThread);
@@ -127,7 +127,8 @@ public final class CaOperations {
   }
 
   /// As [CaClient#signLeaf].
-  public record SignLeaf(String service, Bytes publicKey) implements Action<CaClient.Signed> {
+  public record SignLeaf(ServiceAuthority authority, String service, Bytes publicKey)
+      implements Action<CaClient.Signed> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.WRITE, service);
@@ -135,12 +136,13 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<CaClient.Signed> run(Context context) {
-      return blocking(context, authority -> authority.signLeaf(service, publicKey));
+      return blocking(() -> authority.signLeaf(service, publicKey));
     }
   }
 
   /// As [ServiceAuthority#signRequest].
-  public record SignRequest(LeafRequest request, String domain) implements Action<IssuedLeaf> {
+  public record SignRequest(ServiceAuthority authority, LeafRequest request, String domain)
+      implements Action<IssuedLeaf> {
     @Override
     public Permission permission(Context context) {
       return request.permission();
@@ -148,12 +150,12 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<IssuedLeaf> run(Context context) {
-      return blocking(context, authority -> authority.signRequest(request, domain));
+      return blocking(() -> authority.signRequest(request, domain));
     }
   }
 
   /// As [CaClient#signIntermediate].
-  public record SignIntermediate(String keyType, Bytes publicKey)
+  public record SignIntermediate(ServiceAuthority authority, String keyType, Bytes publicKey)
       implements Action<CaClient.Signed> {
     @Override
     public Permission permission(Context context) {
@@ -162,7 +164,7 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<CaClient.Signed> run(Context context) {
-      return blocking(context, authority -> authority.signIntermediate(keyType, publicKey));
+      return blocking(() -> authority.signIntermediate(keyType, publicKey));
     }
   }
 
@@ -175,9 +177,7 @@ public final class CaOperations {
                     ErrorKind.REFUSED, "the certificate authority is not initialized; try again")));
   }
 
-  private static <R> CompletableFuture<R> blocking(
-      Context context, Function<ServiceAuthority, R> work) {
-    ServiceAuthority authority = context.component(ServiceAuthority.class);
-    return CompletableFuture.supplyAsync(() -> work.apply(authority), Thread::startVirtualThread);
+  private static <R> CompletableFuture<R> blocking(Supplier<R> work) {
+    return CompletableFuture.supplyAsync(work, Thread::startVirtualThread);
   }
 }

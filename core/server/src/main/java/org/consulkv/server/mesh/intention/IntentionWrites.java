@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.Clock;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.Consistency;
@@ -108,7 +106,7 @@ public final class IntentionWrites {
     @Override
     public CompletableFuture<String> run(Context context) {
       IntentionBody.require(body.id().isEmpty(), "ID must be empty when creating a new intention");
-      String id = context.component(RandomSource.class).uuid().toString();
+      String id = context.random().uuid().toString();
       String now = now(context);
       return change(
               context,
@@ -182,7 +180,7 @@ public final class IntentionWrites {
   }
 
   private static String now(Context context) {
-    return context.component(Clock.class).now().toString();
+    return context.clock().now().toString();
   }
 
   private static Fields withId(Fields source, String id, String created, String updated) {
@@ -210,7 +208,7 @@ public final class IntentionWrites {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many concurrent changes of this destination; try again");
     }
-    ReadBarrier reads = context.component(ReadBarrier.class);
+    ReadBarrier reads = context.reads();
     return reads
         .barrier(Consistency.DEFAULT)
         // Keeps the validation off the thread that applies commands.

@@ -157,8 +157,11 @@ public final class AclJson {
           .field("ExpirationTTL")
           .field("ExpirationTime");
 
-  public static final JsonMapping<TokenWrites.Bootstrap> BOOTSTRAP =
-      JsonMapping.of(TokenWrites.Bootstrap.class).field("BootstrapSecret", "secret");
+  /// The body of a request to bootstrap access control.
+  public record BootstrapBody(String secret) {}
+
+  public static final JsonMapping<BootstrapBody> BOOTSTRAP =
+      JsonMapping.of(BootstrapBody.class).field("BootstrapSecret", "secret");
 
   public static final JsonMapping<AuthMethod> AUTH_METHOD =
       JsonMapping.of(AuthMethod.class)

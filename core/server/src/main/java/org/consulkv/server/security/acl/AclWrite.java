@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -45,7 +44,7 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
   ///
   /// @return the entry as it is stored
   static <T extends AclEntry> CompletableFuture<T> store(Context context, T entry, boolean isNew) {
-    requireOwned(context.component(AclSettings.class), entry);
+    requireOwned(context.aclSettings(), entry);
     return context
         .propose(isNew ? new AclCommand.Create(entry) : new AclCommand.Update(entry))
         .thenApply(outcome -> {
@@ -105,7 +104,7 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
   }
 
   static AclId newId(Context context) {
-    return new AclId(context.component(RandomSource.class).uuid());
+    return new AclId(context.random().uuid());
   }
 
   /// The name of an entry in the audit log.

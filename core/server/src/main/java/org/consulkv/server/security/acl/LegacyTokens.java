@@ -6,7 +6,6 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -132,7 +131,7 @@ public final class LegacyTokens {
               false,
               "",
               manages ? "" : rules,
-              before.map(Token::createTime).orElseGet(context.component(Clock.class)::now),
+              before.map(Token::createTime).orElseGet(context.clock()::now),
               null,
               0,
               0);

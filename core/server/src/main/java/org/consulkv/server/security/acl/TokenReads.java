@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -61,7 +60,7 @@ public final class TokenReads {
 
     @Override
     public Indexed<Optional<TokenView>> evaluate(ReadContext context) {
-      Instant now = context.component(Clock.class).now();
+      Instant now = context.clock().now();
       return AclQueries.tokenBySecret(context.snapshot(), context.watches(), secret)
           .map(found -> found.filter(token -> !token.isExpired(now)))
           .map(valid -> valid.map(token -> TokenView.of(context.snapshot(), token)));
@@ -188,10 +187,10 @@ public final class TokenReads {
   }
 
   /// Whether this datacenter stores the global tokens.
-  public record AreStoredHere() implements Condition {
+  public record AreStoredHere(AclResolver resolver) implements Condition {
     @Override
     public boolean holds(ReadContext context) {
-      return !context.component(AclResolver.class).usesPrimary(context.snapshot());
+      return !resolver.usesPrimary(context.snapshot());
     }
   }
 

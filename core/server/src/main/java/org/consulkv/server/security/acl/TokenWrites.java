@@ -4,15 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.ports.Clock;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
@@ -23,7 +20,6 @@ import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.Store;
 
 /// The operations that create, change and delete tokens. Their results show the secret.
 public final class TokenWrites {
@@ -79,7 +75,8 @@ public final class TokenWrites {
   ///
   /// @param resetIndex allows it once more if it is the index that the refusal named; else 0
   /// @param secret a UUID; empty for a random one
-  public record Bootstrap(long resetIndex, String secret) implements AclWrite<TokenView> {
+  public record Bootstrap(BootstrapReservation reservation, long resetIndex, String secret)
+      implements AclWrite<TokenView> {
     @Override
     public void validate() {
       if (!secret.isEmpty() && AclId.parse(secret).isEmpty()) {
@@ -94,14 +91,14 @@ public final class TokenWrites {
 
     @Override
     public CompletableFuture<TokenView> run(Context context) {
-      String reserved = context.component(BootstrapReservation.class).secret;
+      String reserved = reservation.secret;
       if (!reserved.isEmpty()
           && !reserved.equals(secret)
           && AclQueries.resetIndex(context.snapshot()).isEmpty()) {
         throw new ApiException(
             ErrorKind.FORBIDDEN, Denial.PHRASE + ": this server bootstraps access control itself");
       }
-      if (context.component(AclSettings.class).secondary().isPresent()) {
+      if (context.aclSettings().secondary().isPresent()) {
         throw ApiException.refused("Only the primary datacenter can be bootstrapped");
       }
       Token token =
@@ -110,7 +107,7 @@ public final class TokenWrites {
               secret.isEmpty() ? AclWrite.newId(context).text() : secret,
               "Bootstrap Token (Global Management)",
               Grants.of(Policy.GLOBAL_MANAGEMENT),
-              context.component(Clock.class).now());
+              context.clock().now());
       return context
           .propose(new AclCommand.Bootstrap(token, resetIndex))
           .thenApply(outcome -> TokenView.of(latest(context), (Token) AclWrite.stored(outcome)));
@@ -124,7 +121,8 @@ public final class TokenWrites {
 
   /// Makes this server refuse the first bootstrap with any other secret, so that no client can
   /// precede the agent.
-  public record ReserveBootstrap(String secret) implements Action<Void> {
+  public record ReserveBootstrap(BootstrapReservation reservation, String secret)
+      implements Action<Void> {
     @Override
     public boolean usesState() {
       return false;
@@ -137,7 +135,7 @@ public final class TokenWrites {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      context.component(BootstrapReservation.class).secret = secret;
+      reservation.secret = secret;
       return completedFuture(null);
     }
 
@@ -159,16 +157,13 @@ public final class TokenWrites {
   /// @param bindings the binding rules that match, with the names that they computed
   public static CompletableFuture<TokenView> createForLogin(
       Context context, AuthMethod method, String description, List<BindingRule> bindings) {
-    String datacenter = context.component(AclSettings.class).datacenter();
+    String datacenter = context.aclSettings().datacenter();
     return store(
         context, validator(context).login(method, description, bindings, datacenter), true);
   }
 
   private static TokenValidator validator(Context context) {
-    return new TokenValidator(
-        latest(context),
-        context.component(Clock.class).now(),
-        context.component(RandomSource.class));
+    return new TokenValidator(latest(context), context.clock().now(), context.random());
   }
 
   private static CompletableFuture<TokenView> store(Context context, Token token, boolean isNew) {
@@ -178,6 +173,6 @@ public final class TokenWrites {
 
   /// The context's snapshot is old after a write, and after the verification of a login.
   private static Snapshot latest(Context context) {
-    return context.component(Store.class).snapshot();
+    return context.store().snapshot();
   }
 }

@@ -77,7 +77,8 @@ public final class CertificateAuthority {
   ///
   /// @param request has none of the names of servers
   /// @param publicKey an elliptic curve key in X.509's encoding
-  public record Sign(String node, CertificateRequest request, Bytes publicKey)
+  public record Sign(
+      CertificateAuthority authority, String node, CertificateRequest request, Bytes publicKey)
       implements Action<Signed> {
     public static Permission permission(String node) {
       return Permission.of(Resource.NODE, Access.WRITE, node)
@@ -91,17 +92,16 @@ public final class CertificateAuthority {
 
     @Override
     public CompletableFuture<Signed> run(Context context) {
-      CertificateAuthority authority = context.component(CertificateAuthority.class);
       if (!authority.signing.tryAcquire()) {
         throw new ApiException(ErrorKind.REFUSED, "too many certificate requests; try again later");
       }
       CompletableFuture<Signed> signed =
-          CompletableFuture.supplyAsync(() -> signWith(authority), Thread::startVirtualThread);
+          CompletableFuture.supplyAsync(this::sign, Thread::startVirtualThread);
       var _ = signed.whenComplete((_, _) -> authority.signing.release());
       return signed.copy(); // cancelling the call must not release the permit early
     }
 
-    private Signed signWith(CertificateAuthority authority) {
+    private Signed sign() {
       PublicKey key;
       try {
         key = KeyPairs.decodePublic("EC", publicKey.toArray());

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
-import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclRead;
 import org.consulkv.server.security.acl.AclWrite;
@@ -56,7 +55,7 @@ public final class AuthMethodOperations {
     public CompletableFuture<Void> run(Context context) {
       return AclWrite.delete(
           context,
-          context.component(AclSettings.class).secondary().isEmpty()
+          context.aclSettings().secondary().isEmpty()
               ? new AclCommand.DeleteAuthMethod(name)
               : new AclCommand.DeleteLocalAuthMethod(name));
     }

@@ -60,10 +60,10 @@ public final class LoginOperations {
   }
 
   /// Exchanges the bearer token of another system for a token.
-  public record Login(Credentials given, String client) implements Open<TokenView> {
+  public record Login(AuthMethods methods, Credentials given, String client)
+      implements Open<TokenView> {
     @Override
     public CompletableFuture<TokenView> run(Context context) {
-      AuthMethods methods = context.component(AuthMethods.class);
       String description = description("token created via login", given.meta());
       return createToken(
           context,
@@ -86,7 +86,8 @@ public final class LoginOperations {
   }
 
   /// Begins a login in the browser, and returns the URL to open.
-  public record BeginOidc(OidcStart given, String client) implements Open<String> {
+  public record BeginOidc(AuthMethods methods, OidcStart given, String client)
+      implements Open<String> {
     @Override
     public void validate() {
       require(given.authMethod(), "AuthMethod");
@@ -99,8 +100,7 @@ public final class LoginOperations {
       String description = description("token created via OIDC login", given.meta());
       var request = new OidcRequest(given.redirectUri(), given.clientNonce(), description, client);
       return CompletableFuture.supplyAsync(
-          () -> context.component(AuthMethods.class).beginOidc(method, request),
-          Thread::startVirtualThread);
+          () -> methods.beginOidc(method, request), Thread::startVirtualThread);
     }
   }
 
@@ -114,7 +114,8 @@ public final class LoginOperations {
             .field("ClientNonce");
   }
 
-  public record CompleteOidc(OidcCallback given, String client) implements Open<TokenView> {
+  public record CompleteOidc(AuthMethods methods, OidcCallback given, String client)
+      implements Open<TokenView> {
     @Override
     public void validate() {
       require(given.authMethod(), "AuthMethod");
@@ -124,7 +125,6 @@ public final class LoginOperations {
 
     @Override
     public CompletableFuture<TokenView> run(Context context) {
-      AuthMethods methods = context.component(AuthMethods.class);
       return createToken(
           context,
           given.authMethod(),

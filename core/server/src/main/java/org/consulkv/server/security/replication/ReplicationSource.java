@@ -131,7 +131,7 @@ public record ReplicationSource(
 
     @Override
     public Indexed<Optional<GlobalToken>> evaluate(ReadContext context) {
-      Clock clock = context.component(Clock.class);
+      Clock clock = context.clock();
       return AclQueries.tokenBySecret(context.snapshot(), context.watches(), request.secret())
           .map(found ->
               found

@@ -54,7 +54,10 @@ class SnapshotOperationsTest {
     node.put("later", "x");
     long before = node.store.snapshot().index();
 
-    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    node.server
+        .capabilities()
+        .snapshots()
+        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
 
     assertThat(value("key7")).isEqualTo("a value that takes some room 7");
     assertThat(node.get("later")).isEmpty();
@@ -92,7 +95,10 @@ class SnapshotOperationsTest {
     ask("a", Long.MAX_VALUE);
     ask("missing", Long.MAX_VALUE);
     assertThat(answered).isEmpty();
-    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    node.server
+        .capabilities()
+        .snapshots()
+        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     assertThat(answered).hasSize(2);
     assertThat(node.server.blockingQueries().parked()).isZero();
   }
@@ -104,7 +110,10 @@ class SnapshotOperationsTest {
     byte[] archive = save();
     node.put("a", "2");
     long lost = node.get("a").orElseThrow().modifyIndex();
-    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    node.server
+        .capabilities()
+        .snapshots()
+        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     long restored = node.store.snapshot().restoreIndex();
 
     ask("a", lost);
@@ -128,7 +137,8 @@ class SnapshotOperationsTest {
     long index = node.store.snapshot().index();
     archive[archive.length / 2] ^= 1;
     InputStream damaged = new ByteArrayInputStream(archive);
-    assertThatThrownBy(() -> node.server.snapshots().restore(Caller.SYSTEM, damaged, spool, false))
+    assertThatThrownBy(() ->
+            node.server.capabilities().snapshots().restore(Caller.SYSTEM, damaged, spool, false))
         .isInstanceOf(ApiException.class);
     assertThat(value("a")).isEqualTo("2");
     assertThat(node.store.snapshot().index()).isEqualTo(index);
@@ -138,7 +148,7 @@ class SnapshotOperationsTest {
   void refusesASecondRestoreAtTheSameTime() throws IOException {
     node.put("a", "1");
     byte[] archive = save();
-    SnapshotOperations snapshots = node.server.snapshots();
+    SnapshotOperations snapshots = node.server.capabilities().snapshots();
     InputStream outer =
         new FilterInputStream(new ByteArrayInputStream(archive)) {
           @Override
@@ -169,7 +179,12 @@ class SnapshotOperationsTest {
             AuditTrail.NONE);
 
     var restore =
-        node.server.operations().run(caller, new SnapshotOperations.Restore(in, spool, false));
+        node.server
+            .operations()
+            .run(
+                caller,
+                new SnapshotOperations.Restore(
+                    node.server.capabilities().snapshots(), in, spool, false));
 
     assertThatThrownBy(restore::join).cause().isInstanceOf(PermissionDeniedException.class);
     assertThat(value("a")).isEqualTo("2");
@@ -181,16 +196,20 @@ class SnapshotOperationsTest {
     byte[] archive = save();
     node.log.failWith(Reason.STORAGE);
     InputStream in = new ByteArrayInputStream(archive);
-    assertThatThrownBy(() -> node.server.snapshots().restore(Caller.SYSTEM, in, spool, false))
+    assertThatThrownBy(
+            () -> node.server.capabilities().snapshots().restore(Caller.SYSTEM, in, spool, false))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("the log cannot be written");
     node.log.failWith(null);
-    node.server.snapshots().restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
+    node.server
+        .capabilities()
+        .snapshots()
+        .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
   }
 
   private byte[] save() throws IOException {
     var out = new ByteArrayOutputStream();
-    node.server.snapshots().save().writeTo(out);
+    node.server.capabilities().snapshots().save().writeTo(out);
     return out.toByteArray();
   }
 

@@ -155,7 +155,7 @@ class ChangedOwnerTest {
         new Transactions(
             server.server.writes(),
             this::state,
-            server.server.lockDelays(),
+            server.server.capabilities().lockDelays(),
             new ProbePermissions(new FakeClusterMembers()),
             64);
     var delete = new TxnOp.ServiceOp(CatalogVerb.DELETE, Service.of("n", "s", "web", 0));

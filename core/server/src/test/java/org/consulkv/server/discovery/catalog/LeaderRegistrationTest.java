@@ -51,8 +51,9 @@ class LeaderRegistrationTest {
 
   @Test
   void newLeaderCanHoldSessionsWithTheDefaultCheck() {
-    assertThat(node.server.sessions().create(NewSession.of("node1"))).isCompleted();
-    assertThat(node.server.sessions().create(NewSession.of("other"))).isCompletedExceptionally();
+    assertThat(node.server.capabilities().sessions().create(NewSession.of("node1"))).isCompleted();
+    assertThat(node.server.capabilities().sessions().create(NewSession.of("other")))
+        .isCompletedExceptionally();
   }
 
   private List<Check> checks() {

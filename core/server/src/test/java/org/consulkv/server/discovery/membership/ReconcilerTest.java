@@ -70,7 +70,7 @@ class ReconcilerTest {
   @Test
   void keepsAFailedMemberWithCriticalHealthAndInvalidatesItsSessions() {
     pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
-    var session = leader.server.sessions().create(NewSession.of("web1")).join();
+    var session = leader.server.capabilities().sessions().create(NewSession.of("web1")).join();
     leader.lock("lock", session.toString());
     pool.is("web1", Status.FAILED);
     assertThat(health("web1")).isEqualTo("critical");

@@ -147,7 +147,7 @@ class StateUpgradeTest {
     var archive = new ByteArrayOutputStream();
     Server newer = new TestServer().server;
     propose(newer, new Command.RaiseVersion(StateVersion.latest()));
-    newer.snapshots().save().writeTo(archive);
+    newer.capabilities().snapshots().save().writeTo(archive);
     addServer("s2", true, 1);
     Server server = startOnOldState();
     long index = store.snapshot().index();
@@ -165,7 +165,12 @@ class StateUpgradeTest {
 
   private static void restore(Server server, ByteArrayOutputStream archive, Path spool) {
     var in = new ByteArrayInputStream(archive.toByteArray());
-    server.operations().run(Caller.SYSTEM, new SnapshotOperations.Restore(in, spool, false)).join();
+    server
+        .operations()
+        .run(
+            Caller.SYSTEM,
+            new SnapshotOperations.Restore(server.capabilities().snapshots(), in, spool, false))
+        .join();
   }
 
   private void addServer(String name, boolean voter, int version) {

@@ -230,7 +230,9 @@ class OperationExecutorTest {
     var id = new SessionId(new UUID(1, 2));
     node.log.lead(false);
     CompletableFuture<Void> destroyed =
-        executor.run(caller("a/", Access.WRITE), new SessionOperations.Destroy(id.text()));
+        executor.run(
+            caller("a/", Access.WRITE),
+            new SessionOperations.Destroy(node.server.capabilities().sessions(), id.text()));
 
     // A new leader applies the commands of its predecessor after it has received the request.
     node.log.lead(true);

@@ -43,7 +43,12 @@ class KvMaintenanceTest {
         .operations()
         .run(
             Caller.SYSTEM,
-            new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl, true, null))
+            new KvWrites.Put(
+                node.server.capabilities().lockDelays(),
+                new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0),
+                ttl,
+                true,
+                null))
         .join();
   }
 
@@ -56,7 +61,12 @@ class KvMaintenanceTest {
         .operations()
         .run(
             Caller.SYSTEM,
-            new KvWrites.Put(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl, true, null))
+            new KvWrites.Put(
+                node.server.capabilities().lockDelays(),
+                new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0),
+                ttl,
+                true,
+                null))
         .join();
     Duration served = Duration.ofMillis(gen.below((int) ttl.toMillis()));
     first.time.advance(served);

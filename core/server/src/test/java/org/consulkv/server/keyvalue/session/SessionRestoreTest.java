@@ -19,10 +19,10 @@ class SessionRestoreTest {
   void expireAfterARestore() throws IOException {
     var session =
         new NewSession("node1", "", Duration.ZERO, "", "10s", List.of(), List.of(), List.of());
-    var id = node.server.sessions().create(session).join();
+    var id = node.server.capabilities().sessions().create(session).join();
     var image = new ByteArrayOutputStream();
     node.store.capture().writeTo(image);
-    node.server.sessions().destroy(id.text()).join();
+    node.server.capabilities().sessions().destroy(id.text()).join();
     node.store.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(sessions()).isEqualTo(1);
     node.time.advance(Duration.ofSeconds(85));

@@ -58,14 +58,14 @@ class SessionSimulationTest {
     var asked =
         new NewSession(
             "node1", "", lockDelay, "", ttl.toSeconds() + "s", List.of(), List.of(), List.of());
-    String id = node.server.sessions().create(asked).join().text();
+    String id = node.server.capabilities().sessions().create(asked).join().text();
     timings.put(id, new Timing(ttl, lockDelay, node.time.nanos()));
   }
 
   private void renew(Gen gen) {
     if (leads && !timings.isEmpty()) {
       String id = gen.oneOf(known());
-      assertThat(node.server.sessions().renew(id)).isPresent();
+      assertThat(node.server.capabilities().sessions().renew(id)).isPresent();
       Timing timing = timing(id);
       timings.put(id, new Timing(timing.ttl(), timing.lockDelay(), node.time.nanos()));
     }
@@ -75,7 +75,7 @@ class SessionSimulationTest {
     if (leads && !timings.isEmpty()) {
       String id = gen.oneOf(known());
       ends(id, held());
-      node.server.sessions().destroy(id).join();
+      node.server.capabilities().sessions().destroy(id).join();
       timings.remove(id);
     }
   }

@@ -21,7 +21,7 @@ class SessionsTest {
   private static final Duration TTL = Duration.ofSeconds(10);
 
   private final TestServer node = new TestServer();
-  private final Sessions sessions = node.server.sessions();
+  private final Sessions sessions = node.server.capabilities().sessions();
 
   @Test
   void expireAfterTwiceTheirTtlAndReleaseTheirLocks() {

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class TransactionsTest {
   private final TestServer node = new TestServer();
-  private final Transactions transactions = node.server.transactions();
+  private final Transactions transactions = node.server.capabilities().transactions();
 
   @Test
   void transactionMayHave128OperationsAndNoMore() {
@@ -54,7 +54,7 @@ class TransactionsTest {
     String holder = session(Duration.ofSeconds(10));
     String other = session(Duration.ZERO);
     node.lock("a", holder);
-    node.server.sessions().destroy(holder).join();
+    node.server.capabilities().sessions().destroy(holder).join();
 
     assertThat(write(set("b"), kv(KvVerb.LOCK, "a", other)))
         .isEqualTo(
@@ -96,7 +96,7 @@ class TransactionsTest {
 
   private String session(Duration lockDelay) {
     var asked = new NewSession("node1", "", lockDelay, "", "", List.of(), List.of(), List.of());
-    return node.server.sessions().create(asked).join().text();
+    return node.server.capabilities().sessions().create(asked).join().text();
   }
 
   private static TxnOp set(String key) {

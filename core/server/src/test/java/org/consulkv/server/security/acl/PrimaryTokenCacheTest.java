@@ -33,14 +33,22 @@ class PrimaryTokenCacheTest {
     servers
         .secondary
         .operations()
-        .run(Caller.SYSTEM, new KvWrites.Put(new KvCommand.Set(Key.of("before"), Bytes.EMPTY, 0)))
+        .run(
+            Caller.SYSTEM,
+            new KvWrites.Put(
+                servers.secondary.capabilities().lockDelays(),
+                new KvCommand.Set(Key.of("before"), Bytes.EMPTY, 0)))
         .join();
     long index = servers.secondary.store().snapshot().index();
     servers.access(secret);
     servers
         .secondary
         .operations()
-        .run(Caller.SYSTEM, new KvWrites.Put(new KvCommand.Set(Key.of("after"), Bytes.EMPTY, 0)))
+        .run(
+            Caller.SYSTEM,
+            new KvWrites.Put(
+                servers.secondary.capabilities().lockDelays(),
+                new KvCommand.Set(Key.of("after"), Bytes.EMPTY, 0)))
         .join();
 
     assertThat(servers.resolved(secret).changeIndex()).isEqualTo(index);
@@ -195,7 +203,7 @@ class PrimaryTokenCacheTest {
   void stopsCallingThePrimaryWhenItIsDisconnected() {
     servers.access(ReplicatedServers.ROOT);
 
-    servers.secondary.aclResolver().disconnect();
+    servers.secondary.capabilities().aclResolver().disconnect();
     servers.advanceSeconds(100);
 
     assertThat(servers.calls).isOne();

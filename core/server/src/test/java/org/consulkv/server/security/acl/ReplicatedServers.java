@@ -55,8 +55,11 @@ final class ReplicatedServers implements PrimaryDatacenter {
             false,
             Optional.of(new AclSettings.Secondary("dc1", replicatesTokens, TTL, downPolicy)));
     secondary = start(settings);
-    secondary.aclResolver().connect(new PrimaryTokenCache(this, time, time, settings));
-    secondary.aclReplicator().connect(this, () -> replicationToken, Runnable::run);
+    secondary
+        .capabilities()
+        .aclResolver()
+        .connect(new PrimaryTokenCache(this, time, time, settings));
+    secondary.capabilities().aclReplicator().connect(this, () -> replicationToken, Runnable::run);
   }
 
   private Server start(AclSettings acl) {
@@ -122,8 +125,8 @@ final class ReplicatedServers implements PrimaryDatacenter {
   /// Resolves a token in the secondary datacenter.
   ResolvedToken resolved(String secret) {
     Snapshot state = secondary.reads().snapshot();
-    secondary.aclResolver().load(state, secret).join();
-    return secondary.aclResolver().resolve(state, secret);
+    secondary.capabilities().aclResolver().load(state, secret).join();
+    return secondary.capabilities().aclResolver().resolve(state, secret);
   }
 
   /// The token's access to `operator` in the secondary datacenter, or the error message.
