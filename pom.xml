@@ -228,7 +228,7 @@
             </archive>
           </configuration>
         </plugin>
-        <!-- Adds a descriptor to the jar of a public library, which is compiled and tested on the class path (ADR 0590). -->
+        <!-- Adds a descriptor to the jar of a public library, which is compiled and tested on the class path. -->
         <plugin>
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>

@@ -54,7 +54,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
-    <!-- BoringSSL for HTTPS (ADR 0260), without the builds for other systems, which use the JDK's TLS. -->
+    <!-- BoringSSL for HTTPS, without the builds for other systems, which use the JDK's TLS. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>

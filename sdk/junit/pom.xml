@@ -30,7 +30,7 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- Optional, because the jar contains it (ADR 0301). -->
+    <!-- Optional, because the jar contains it. -->
     <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-embedded</artifactId>

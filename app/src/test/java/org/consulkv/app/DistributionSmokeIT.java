@@ -87,7 +87,7 @@ class DistributionSmokeIT {
     }
   }
 
-  /// A signed jar that the launcher does not know would only slow the start (ADR 0415).
+  /// A signed jar that the launcher does not know would only slow the start.
   @Test
   void theLauncherKnowsEverySignedJar() throws Exception {
     List<String> signed = new ArrayList<>();

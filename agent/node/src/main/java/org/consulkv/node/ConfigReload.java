@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
 
 /// Reloads the configuration: either all components apply the new one, or none.
 ///
+/// First every component prepares, which reads files and may fail. Then all switch, which cannot
+/// fail. Open connections keep their TLS settings, because closing them would cut off every agent
+/// at each renewal of a certificate.
+///
 /// Threading: thread-safe, except that only one thread at a time may call [#reload].
 final class ConfigReload {
   private static final Logger LOG = LoggerFactory.getLogger("agent");

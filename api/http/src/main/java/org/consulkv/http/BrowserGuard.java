@@ -19,7 +19,10 @@ import org.consulkv.http.route.Headers;
 
 /// Refuses the requests that a foreign web page makes a browser send: those from another origin,
 /// and those to a name that the page's owner has pointed at this agent (DNS rebinding). It relies
-/// on headers that scripts cannot set or remove, and does not restrict other clients (ADR 0350).
+/// on headers that scripts cannot set or remove, and does not restrict other clients.
+///
+/// A list of allowed names for all clients would break programs that reach the loopback address by
+/// a name, and a page can set `X-Forwarded-For` itself.
 ///
 /// Threading: immutable, so thread-safe.
 final class BrowserGuard {

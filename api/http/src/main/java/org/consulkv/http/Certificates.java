@@ -53,8 +53,8 @@ final class Certificates {
     return build(SslContextBuilder.forServer(keys).sslProvider(provider), config);
   }
 
-  /// BoringSSL is faster (ADR 0260). The JDK supports more kinds of keys and more cipher suites.
-  /// BoringSSL refuses client certificates with keys of the types P-521 and Ed25519.
+  /// BoringSSL is faster. The JDK supports more kinds of keys and more cipher suites. BoringSSL
+  /// refuses client certificates with keys of the types P-521 and Ed25519.
   private static SslProvider provider(String keyAlgorithm, TlsConfig config) {
     boolean usual =
         List.of("EC", "RSA").contains(keyAlgorithm)

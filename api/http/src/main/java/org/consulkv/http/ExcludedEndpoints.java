@@ -10,8 +10,9 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 
-/// The endpoints of features that consul-kv excludes. They answer with status 501 and one sentence
-/// (ADR 0042).
+/// The endpoints of features that consul-kv excludes. They answer with status 501 and one sentence.
+///
+/// Clients would take 404 for a missing item, and retry after 500.
 final class ExcludedEndpoints {
   /// Not Implemented. Clients treat it as an error and do not retry.
   private static final int STATUS = 501;

@@ -3,7 +3,7 @@ package org.consulkv.consensus;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Decides how far the log is truncated after a snapshot (ADR 0470).
+/// Decides how far the log is truncated after a snapshot.
 ///
 /// The leader keeps the entries that a responsive follower lacks. Otherwise a follower that needs
 /// longer for one snapshot than the leader for the next would receive snapshots forever.

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// Changes the members of the Raft group, one server at a time. A change is rejected if the
 /// configuration has changed since it was read.
 ///
+/// A change of role removes the server and adds it again. If the second step fails, autopilot adds
+/// the server like any other that is missing.
+///
 /// Threading: thread-safe. Futures complete on threads that may start the next change.
 final class RatisMembership<R> implements LogMembership {
   /// Entries in flight get this much time to commit before leadership is transferred.
@@ -57,7 +60,7 @@ final class RatisMembership<R> implements LogMembership {
   }
 
   /// A server that changes its role is removed first. Otherwise the joint configuration would list
-  /// it in both roles, and Ratis cannot start a leader in such a configuration (ADR 0159).
+  /// it in both roles, and Ratis cannot start a leader in such a configuration.
   private CompletableFuture<Void> put(RatisNode<R> leader, Peer peer) {
     List<Peer> before = leader.status(0, -1).peers();
     List<Peer> after = without(before, peer.id());

@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /// the disk accepts writes. The state stays in memory meanwhile, so reads are still answered. If
 /// the files are damaged, [PeerRepair] replaces them first.
 ///
+/// Stopping the process instead would end reads too, and it would restart on the same full disk.
+///
 /// Threading: thread-safe; `lock` guards changes of the fields, and servers are replaced on
 /// `thread`.
 final class RatisSupervisor<R> {

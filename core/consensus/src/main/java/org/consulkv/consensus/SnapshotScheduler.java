@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /// entries and written on another thread while further commands are applied; then the log is
 /// truncated up to the snapshot.
 ///
+/// The thresholds grow with the size of the snapshot. Otherwise steady writes would rewrite a large
+/// state every few seconds.
+///
 /// Threading: thread-safe; volatile fields are written on `writer`, except where noted.
 final class SnapshotScheduler<R> {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);

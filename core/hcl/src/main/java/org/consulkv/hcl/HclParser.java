@@ -8,6 +8,9 @@ import org.consulkv.hcl.HclToken.Kind;
 /// line of their own, blocks may repeat and may carry labels, commas between entries are optional.
 /// A text that starts with `{` is JSON, which is valid HCL as well.
 ///
+/// The library hcl4j is no alternative: it refuses valid files, accepts truncated ones, and has no
+/// line numbers.
+///
 /// Threading: confined to one thread.
 public final class HclParser {
   /// Deeper nesting is refused, so that a hostile file cannot exhaust the stack.

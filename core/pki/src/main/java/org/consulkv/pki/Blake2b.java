@@ -4,7 +4,7 @@ import org.bouncycastle.crypto.digests.Blake2bDigest;
 
 /// BLAKE2b with a digest of 32 bytes and no key (RFC 7693), which the JDK does not have.
 ///
-/// The first call loads Bouncy Castle, so do not call it during the start (ADR 0310).
+/// The first call loads Bouncy Castle, so do not call it during the start.
 public final class Blake2b {
   private Blake2b() {}
 

@@ -6,6 +6,9 @@ import org.consulkv.ports.LogStatus.Peer;
 
 /// Changes the members of the Raft group, one at a time. [LogStatus#peers] shows the result.
 ///
+/// A member is identified by its node id and not by its address. All addresses may change at once,
+/// and then no majority could log the new ones.
+///
 /// Threading: thread-safe. Futures fail with a [LogException], whose reason says whether the change
 /// can still happen later.
 public interface LogMembership {

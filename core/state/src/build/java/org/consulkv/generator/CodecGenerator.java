@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Generates a class for each schema, such as `CatalogCodec` for `catalog.proto`, that writes and
-/// reads the records themselves (ADR 0400, 0436). `options.proto` has the rules.
+/// reads the records themselves (ADR 0400). `options.proto` has the rules.
 ///
 /// Maven starts this file with its own JVM, so it must be valid Java 17 and use no other source.
 public final class CodecGenerator {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Calls block, and throw a [ConsulException] if they fail. A write that may have been applied is
 /// never repeated. Interrupt the thread to cancel a call.
 ///
+/// Consul ignores unknown parameters, so the client probes the agent before it uses an extension.
+///
 /// Threading: thread-safe.
 public final class ConsulClient implements AutoCloseable {
   private final Transport transport;

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
 /// their data. Servers are numbered from 0.
 ///
+/// The clock is real time plus an offset, because retries and batches would never run if it stood
+/// still. A reset restores a snapshot through the log, so it covers every table.
+///
 /// Threading: thread-safe; guarded by its own lock.
 public final class EmbeddedCluster implements AutoCloseable {
   private static final int MAX_SERVERS = 7;

@@ -74,8 +74,8 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  /// Other modules describe their messages in schemas (ADR 0436). The gRPC health check speaks a
-  /// protocol of others.
+  /// Other modules describe their messages in schemas. The gRPC health check speaks a protocol of
+  /// others.
   @Test
   void onlyStateAndChecksEncodeProtobufByHand() {
     onlyIn("com.google.protobuf..", "org.consulkv.state..", "org.consulkv.checks..");
@@ -120,7 +120,7 @@ class ArchitectureTest {
     onlyIn("org.bouncycastle..", "org.consulkv.pki..");
   }
 
-  /// That class passes only bounded input to it (ADR 0232).
+  /// That class passes only bounded input to it.
   @Test
   void onlyJwtKeyUsesNimbus() {
     noClasses()
@@ -132,7 +132,7 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  /// Commands that read no YAML must not load it (ADR 0518).
+  /// Commands that read no YAML must not load it.
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {
     onlyUsedBy(

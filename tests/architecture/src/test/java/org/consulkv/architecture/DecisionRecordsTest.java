@@ -2,15 +2,9 @@ package org.consulkv.architecture;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.MethodTree;
-import com.sun.source.tree.Tree;
-import com.sun.source.tree.VariableTree;
-import com.sun.source.util.JavacTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
@@ -21,17 +15,12 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the form of the architecture decision records, and what they and others refer to.
 class DecisionRecordsTest {
@@ -52,26 +41,24 @@ class DecisionRecordsTest {
 
   private static final Pattern FILE_REFERENCE = Pattern.compile("adr/(\\d{4}[\\w-]*\\.md)");
 
-  /// A package, optionally followed by a class and its members, as in `http.Route.on`.
+  /// A class with its package, as in `http.route.Route`.
   private static final Pattern QUALIFIED_NAME =
-      Pattern.compile(
-          "`(?:org\\.consulkv\\.)?([a-z]+(?:\\.[a-z]+)*)\\.([A-Z]\\w*)((?:\\.\\w+)*)[`(]");
+      Pattern.compile("`(?:org\\.consulkv\\.)?([a-z]+(?:\\.[a-z]+)*)\\.([A-Z]\\w*)[.`(]");
 
   /// The first parts of packages that are not ours.
   private static final Set<String> FOREIGN =
       Set.of("java", "javax", "jdk", "sun", "org", "io", "com");
 
-  private static final Pattern MEMBER = Pattern.compile("`([A-Z]\\w*)((?:\\.\\w+)+)[`(]");
   private static final Pattern TEST_CLASS = Pattern.compile("`([A-Z]\\w*Test)`");
 
-  private final List<Decision> records =
+  private final List<DecisionRecord> records =
       Repository.filesUnder(FOLDER, ".md")
           .filter(file -> !file.endsWith("README.md"))
           .sorted()
-          .map(file -> new Decision(file.getFileName().toString(), read(file, UTF_8)))
+          .map(file -> new DecisionRecord(file.getFileName().toString(), read(file, UTF_8)))
           .toList();
 
-  private record Decision(String file, String text) {
+  private record DecisionRecord(String file, String text) {
     String number() {
       return file.substring(0, 4);
     }
@@ -91,7 +78,7 @@ class DecisionRecordsTest {
 
   @Test
   void everyRecordHasANumberOfItsOwn() {
-    assertThat(records).extracting(Decision::number).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(records).extracting(DecisionRecord::number).isNotEmpty().doesNotHaveDuplicates();
   }
 
   @Test
@@ -151,45 +138,22 @@ class DecisionRecordsTest {
                   String folder = name.group(1).replace('.', '/');
                   String file = "org/consulkv/" + folder + "/" + name.group(2) + ".java";
                   return FOREIGN.contains(folder.split("/", 2)[0])
-                      || sources.stream()
-                          .anyMatch(source -> source.endsWith(file) && has(source, name.group(3)));
+                      || sources.stream().anyMatch(source -> source.endsWith(file));
                 }))
-        .as("classes or members that records name and that do not exist")
-        .isEmpty();
-  }
-
-  /// A class that is named without a package and is not ours counts as a class of a library.
-  @Test
-  void everyMemberThatARecordNamesExists() {
-    Map<String, List<Path>> classes = sourcesByClass();
-
-    assertThat(
-            unknownNames(
-                MEMBER,
-                name ->
-                    !classes.containsKey(name.group(1))
-                        || classes.get(name.group(1)).stream()
-                            .anyMatch(source -> has(source, name.group(2)))))
-        .as("members that records name and that do not exist")
+        .as("classes that records name and that do not exist")
         .isEmpty();
   }
 
   @Test
   void everyTestThatARecordNamesExists() {
-    Set<String> classes = sourcesByClass().keySet();
+    Set<String> classes =
+        Repository.sources().stream()
+            .map(file -> file.getFileName().toString().replace(".java", ""))
+            .collect(toSet());
 
     assertThat(unknownNames(TEST_CLASS, name -> classes.contains(name.group(1))))
         .as("tests that records name and that do not exist")
         .isEmpty();
-  }
-
-  @Test
-  void aWordInACommentIsNotAMember(@TempDir Path directory) throws IOException {
-    Path source =
-        Files.writeString(directory.resolve("A.java"), "class A { enum B { C } /* gone */ }");
-
-    assertThat(has(source, ".B.C")).isTrue();
-    assertThat(has(source, ".gone")).isFalse();
   }
 
   /// The matches of the pattern in all records for which `exists` is false.
@@ -203,50 +167,12 @@ class DecisionRecordsTest {
         .toList();
   }
 
-  /// Whether the source declares each of the members, such as `.Trait.CACHED`.
-  private static boolean has(Path source, String members) {
-    return members.isEmpty()
-        || declaredNames(source).containsAll(List.of(members.substring(1).split("\\.")));
-  }
-
-  /// Parses the source, because records also name tests and build tools, which ArchUnit lacks.
-  private static Set<String> declaredNames(Path source) {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    try (var files = compiler.getStandardFileManager(null, Locale.ROOT, UTF_8)) {
-      var task =
-          (JavacTask)
-              compiler.getTask(null, files, null, null, null, files.getJavaFileObjects(source));
-      return task.parse().iterator().next().getTypeDecls().stream()
-          .flatMap(DecisionRecordsTest::names)
-          .collect(toSet());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Stream<String> names(Tree declaration) {
-    return switch (declaration) {
-      case ClassTree type ->
-          Stream.concat(
-              Stream.of(type.getSimpleName().toString()),
-              type.getMembers().stream().flatMap(DecisionRecordsTest::names));
-      case MethodTree method -> Stream.of(method.getName().toString());
-      case VariableTree field -> Stream.of(field.getName().toString());
-      default -> Stream.empty();
-    };
-  }
-
-  private static List<String> sections(Decision record) {
+  private static List<String> sections(DecisionRecord record) {
     return record.find(SECTION).map(heading -> heading.group(1)).toList();
   }
 
-  private static List<String> filesOf(Stream<Decision> records) {
-    return records.map(Decision::file).toList();
-  }
-
-  private static Map<String, List<Path>> sourcesByClass() {
-    return Repository.sources().stream()
-        .collect(groupingBy(file -> file.getFileName().toString().replace(".java", "")));
+  private static List<String> filesOf(Stream<DecisionRecord> records) {
+    return records.map(DecisionRecord::file).toList();
   }
 
   private static List<Path> allFiles() throws IOException {

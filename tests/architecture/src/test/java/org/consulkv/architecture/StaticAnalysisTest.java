@@ -15,9 +15,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs Error Prone and NullAway over the main code and the tests of each module (ADR 0385).
+/// Runs Error Prone and NullAway over the main code and the tests of each module.
 ///
 /// `-Dmodule=state` selects one module.
+///
+/// As a plugin of the compiler, Error Prone would be loaded about 50 times, for 3 s each.
 @Execution(CONCURRENT)
 class StaticAnalysisTest {
   /// Its libraries, which are other projects' clients, are not on this class path.

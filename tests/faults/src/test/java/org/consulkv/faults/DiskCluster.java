@@ -91,7 +91,7 @@ final class DiskCluster implements AutoCloseable {
   /// has lost its state may fail, but must not deny that the key exists.
   ///
   /// The cluster must keep a leader: a server that restarts without one answers stale reads from
-  /// its last snapshot (ADR 0186).
+  /// its last snapshot.
   void withStaleReads(Runnable faults) {
     assertThat(cluster.leader().client().put(OLD_KEY, "old").reply().status()).isEqualTo(200);
     awaitRecovered();

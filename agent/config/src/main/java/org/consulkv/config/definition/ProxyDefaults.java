@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// `proxy-defaults`. A proxy's own definition takes precedence, then the defaults of its service,
 /// then those of all proxies.
 ///
+/// The agent merges them and not the server, so reads of the catalog do not pay for it.
+///
 /// @param global the entry `proxy-defaults`
 /// @param services the entries `service-defaults`, by the service's name in lower case
 public record ProxyDefaults(Fields global, Map<String, Fields> services) {

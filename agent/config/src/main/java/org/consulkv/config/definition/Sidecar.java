@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// own that is registered and deregistered together with its parent. What its definition leaves out
 /// follows from the parent; the agent assigns a port if none is set.
 ///
+/// An existing sidecar keeps its port through updates, reloads and restarts, because its proxy
+/// would otherwise have to be restarted.
+///
 /// @param service as defined by the user
 /// @param token empty to use the parent's token
 /// @param checks as defined by the user; the default checks are used if there are none

@@ -24,6 +24,9 @@ import org.consulkv.node.lifecycle.MirroredFile;
 /// the API. With `acl.enable_token_persistence`, replacements are saved in a file that only the
 /// agent's user can read, and take precedence after a restart.
 ///
+/// Whatever an agent does by itself needs one of them, even if it has a certificate. Otherwise any
+/// agent could write any service.
+///
 /// Threading: thread-safe. Setting a token blocks.
 public final class AgentTokens {
   public static final String FILE = "acl-tokens.json";

@@ -11,6 +11,9 @@ import org.consulkv.ports.Clock;
 /// Finds the addresses for an entry of `retry_join` with `provider=` or `exec=`. It keeps nothing
 /// between calls, so changed files and credentials take effect at the next attempt.
 ///
+/// It uses no SDK of a platform, because every agent would carry their many jars. `exec=` serves
+/// the platforms that have no provider here.
+///
 /// Threading: thread-safe.
 public final class AddressDiscovery {
   private final Environment environment;

@@ -12,6 +12,11 @@ import org.consulkv.ports.LogStatus.Peer;
 /// The identity of a cluster: the id from its bootstrap, followed by one id for each recovery with
 /// `peers.json`. It shows which of two identities of a cluster is newer.
 ///
+/// Servers refuse Raft messages of another identity, so lost servers that return cannot form a
+/// majority with recovered ones. The id of a recovery is a hash of the previous id and the new
+/// members: with a counter, servers that were recovered with different files would accept each
+/// other.
+///
 /// @param ids the oldest first; empty for a server without a cluster
 record ClusterIdentity(List<String> ids) {
   /// The identity of a server without a cluster.

@@ -343,7 +343,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
     return verified.values().stream().anyMatch(condition);
   }
 
-  /// Servers of other datacenters are verified in each call (ADR 0166).
+  /// Servers of other datacenters are verified in each call.
   @Override
   public List<ServerInfo> servers(String datacenter) {
     return datacenter.equals(self.datacenter()) ? servers() : gossip.servers(datacenter);

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /// The latest [#CAPACITY] user events that this node received, and a way to fire one.
 ///
+/// An event carries its filters, and each node applies them to the services of its own agent,
+/// because a client agent has no catalog.
+///
 /// Threading: thread-safe; one lock guards the events, and is not held while listeners run.
 public final class UserEvents {
   /// How many events are kept.

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /// the agent gets them from the servers, and they keep their stored status until their first
 /// result.
 ///
+/// These checks are not registered in the catalog, where they would affect sessions and services,
+/// and could outlive their keys.
+///
 /// Threading: guarded by its own lock.
 public final class KeyCheckRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");

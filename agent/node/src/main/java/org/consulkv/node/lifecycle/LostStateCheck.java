@@ -7,6 +7,9 @@ import org.consulkv.consensus.LogRecovery;
 
 /// Refuses to start a server with an empty store if the data directory contains, or should contain,
 /// the state of a server.
+///
+/// Old data is not moved aside, because an upgrade script would not notice that the cluster is
+/// empty.
 public final class LostStateCheck {
   /// Where HashiCorp Consul keeps its log and its snapshots.
   private static final List<String> OF_CONSUL = List.of("raft.db", "wal", "snapshots");

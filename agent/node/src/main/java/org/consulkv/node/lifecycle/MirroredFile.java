@@ -17,7 +17,7 @@ import org.consulkv.base.file.FileErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A small text file with a checksummed copy beside it, from which damage is repaired (ADR 0615).
+/// A small text file with a checksummed copy beside it, from which damage is repaired.
 ///
 /// Operators and release 1.0.0 change and delete the file without its copy. So the file takes
 /// precedence, unless it is unreadable, is not text, is truncated, or differs in exactly one bit.

@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
 /// Notifies systemd of the agent's state, if systemd started it with `Type=notify` or
 /// `notify-reload`. Each state is one datagram to the socket in `NOTIFY_SOCKET`, see sd_notify(3).
 ///
+/// The agent is ready without a leader. Otherwise the first of three servers would never become
+/// ready while an operator waits to start the second.
+///
 /// Threading: immutable.
 public final class SystemdNotifier {
   private static final Logger LOG = LoggerFactory.getLogger("agent");

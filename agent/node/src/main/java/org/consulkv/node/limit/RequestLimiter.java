@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 /// Applies `limits.request_limits` to the requests of one server. A burst may use the requests of
 /// one second.
 ///
+/// Look-ups of tokens are not limited, because a client agent would apply its `down_policy`, which
+/// may be `allow`. Nor is DNS, because resolvers treat a refusal as an outage.
+///
 /// Threading: thread-safe; the buckets are guarded by this object's lock, which is not taken while
 /// the limits are disabled.
 public final class RequestLimiter {

@@ -35,7 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Carries changes of maintenance mode from the leader to agents. Client agents accept no calls, so
-/// the leader sends a ticket by gossip, and the agent fetches the change with it (ADR 0531).
+/// the leader sends a ticket by gossip, and the agent fetches the change with it.
+///
+/// The change itself is not in the gossip message, because every member could read or forge it. The
+/// agent never gets the caller's token.
 ///
 /// Threading: thread-safe.
 public final class MaintenanceRelay implements Maintenance.Agents {

@@ -6,6 +6,9 @@ import java.util.function.DoubleSupplier;
 /// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
 /// recording is fast, but looking them up is slow.
 ///
+/// Micrometer is not used, because dashboards depend on Consul's names and units, and on its JSON
+/// format with intervals of ten seconds.
+///
 /// Threading: thread-safe.
 public interface Metrics {
   /// The counter with these values of its labels, in the order of the declaration.

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Counts and limits the calls of a client agent to servers, by `limits.rpc_rate` and
 /// `limits.rpc_max_burst`. Calls between servers are not limited.
 ///
+/// A request counts once, however many servers are tried.
+///
 /// Threading: thread-safe; the bucket is guarded by this object's lock.
 public final class RpcRateLimiter {
   /// No metrics and no limit.

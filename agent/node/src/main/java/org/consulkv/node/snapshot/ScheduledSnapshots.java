@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
 /// Saves snapshots periodically on the leader. A snapshot counts, and replaces the oldest one, only
 /// after it was read back and the configured command has succeeded.
 ///
+/// Files are ordered by their numbers and not by their times, because the wall clock can go back.
+///
 /// Threading: guarded by its own lock; files are written on the executor.
 public final class ScheduledSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledSnapshots.class);

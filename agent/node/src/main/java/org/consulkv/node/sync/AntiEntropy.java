@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 /// Keeps this agent's part of the catalog equal to its local state: writes local changes at once,
 /// and compares everything periodically.
 ///
+/// Rounds never overlap, so two changes of one item are logged in order.
+///
 /// Threading: thread-safe; its own lock guards the schedule. Rounds run on the executor and on the
 /// threads that complete the catalog's answers.
 public final class AntiEntropy implements AutoCloseable {

@@ -24,6 +24,9 @@ import org.consulkv.cli.snapshot.ImportReport;
 
 /// Copies snapshots from the old cluster to the new one.
 ///
+/// It copies whole snapshots, because Consul has no stream of changes, and replaying them through
+/// the API would change ids and indexes. It never writes to the old cluster.
+///
 /// Threading: confined to one thread.
 final class Follower {
   /// The answer for a missing key has the index of the whole key-value store.

@@ -39,6 +39,9 @@ import org.xbill.DNS.Record;
 
 /// Answers questions that other agents forward to this server.
 ///
+/// A question carries the domain and the `dns_config` of the agent that received it. Those apply,
+/// and not the settings of this server.
+///
 /// Threading: thread-safe.
 public final class ForwardedQuestionHandler {
   /// The longest DNS message, and the agent's settings.

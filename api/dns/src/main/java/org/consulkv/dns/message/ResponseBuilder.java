@@ -14,6 +14,9 @@ import org.xbill.DNS.Type;
 
 /// Creates responses, with the flags, limits and options that follow from the query.
 ///
+/// As in Consul, and unlike RFC 6891, a UDP response with fewer records than exist has no OPT
+/// record.
+///
 /// @param config limits, compression, and whether truncation is flagged
 /// @param recursion whether recursors are available, which every response announces
 public record ResponseBuilder(DnsConfig config, boolean recursion) {

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Records a request in the audit log. Every response passes through its exchange, so no endpoint
 /// can bypass the log.
 ///
+/// With enforced delivery, a request runs only after its start was synced. Withholding the response
+/// instead would be too late: the change has happened by then.
+///
 /// Threading: as [Exchange]; the fields are thread-safe because any thread may send.
 public final class AuditedExchange implements Exchange, AuditTrail {
   private final Exchange delegate;

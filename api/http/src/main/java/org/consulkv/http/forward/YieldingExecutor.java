@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.ports.AsyncErrors;
 
 /// Runs tasks in order on an event loop. After a millisecond, the loop serves its connections and
-/// its other tasks, so that a backlog does not delay them (ADR 0190).
+/// its other tasks, so that a backlog does not delay them.
+///
+/// The rest is scheduled and not executed, because Netty runs executed tasks before it polls its
+/// sockets.
 ///
 /// Threading: thread-safe.
 final class YieldingExecutor implements Executor {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The HTTP/1 connection of one client. Requests are answered in the order in which they arrive.
 ///
+/// One request is handled at a time, so a pipelined read sees the write before it.
+///
 /// Threading: the channel's event loop.
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ExchangeChannel {
   private final HttpListener listener;

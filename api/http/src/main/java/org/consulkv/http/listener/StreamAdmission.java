@@ -9,10 +9,10 @@ import org.consulkv.limits.connections.ConnectionsByAddress;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether an HTTP/2 connection may have another stream (ADR 0482). One stream is covered
-/// by the connection. Each further one counts in the [StreamBudget] if its caller has permissions
-/// and there is room, and otherwise as a connection of its address, as with HTTP/1. While a server
-/// is asked for the permissions, it counts in both, or waits if its address has no room.
+/// Decides whether an HTTP/2 connection may have another stream. One stream is covered by the
+/// connection. Each further one counts in the [StreamBudget] if its caller has permissions and
+/// there is room, and otherwise as a connection of its address, as with HTTP/1. While a server is
+/// asked for the permissions, it counts in both, or waits if its address has no room.
 ///
 /// Threading: the connection's event loop.
 final class StreamAdmission {

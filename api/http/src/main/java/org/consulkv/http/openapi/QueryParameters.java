@@ -16,9 +16,9 @@ import org.consulkv.http.route.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ensures that no query parameter is silently without effect (ADR 0549). A parameter has an effect
-/// where the OpenAPI document lists it. One that selects an excluded feature is refused, and any
-/// other is reported, because clients send the same options to all endpoints.
+/// Ensures that no query parameter is silently without effect. A parameter has an effect where the
+/// OpenAPI document lists it. One that selects an excluded feature is refused, and any other is
+/// reported, because clients send the same options to all endpoints.
 ///
 /// Threading: thread-safe. The tables are immutable.
 public final class QueryParameters {

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// Caches encoded responses to recent queries. A response is valid while the part of the state that
 /// the query names as its version is the same object, so clients never get an outdated one.
 ///
+/// Versions are compared by identity, because equal indexes can mean other data after a restore.
+/// Evicting when a watch fires would be too late: the new state is visible before that.
+///
 /// Threading: thread-safe. Two threads may evaluate the same query at the same time.
 final class ResponseCache {
   /// Responses that would use more than 1/8 of the limit are not cached.

@@ -14,6 +14,8 @@ import org.consulkv.server.format.json.JsonReader;
 /// Decides how much input a request may have. A request of more than
 /// [HttpLimits#SMALL_REQUEST_BYTES] or [#SMALL_VALUES] needs [Caller#hasAnyPermission].
 ///
+/// Small requests are parsed for every caller, because clients rely on Consul's errors for them.
+///
 /// Threading: the request's event loop.
 public final class RequestBudget {
   /// JSON values in the body of a caller without permissions.

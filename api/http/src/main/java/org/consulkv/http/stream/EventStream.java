@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /// read the events of the last, so a slow client causes no queue. A poll names the position of the
 /// stream, so any server can answer it, and a failed one can be repeated.
 ///
+/// Forwarding an open response instead would need a connection to a server for each stream, and
+/// would end with that server.
+///
 /// Threading: confined to the connection's event loop.
 public abstract sealed class EventStream implements PendingResponse
     permits ResultStream, ChangeStream {

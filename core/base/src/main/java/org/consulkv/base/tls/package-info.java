@@ -1,4 +1,4 @@
-/// The rules by which every listener and client verifies certificates (ADR 0558).
+/// The rules by which every listener and client verifies certificates.
 @NullMarked
 package org.consulkv.base.tls;
 

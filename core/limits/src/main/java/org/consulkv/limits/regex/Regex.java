@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
 /// A valid regular expression in the syntax of RE2. The library that compiles it never sees the
 /// caller's text, only what the parser has printed and counted.
 ///
+/// A guard that only inspected the text would hold no limit wherever it read the text differently.
+/// A time limit alone would pass only after memory or stack are exhausted.
+///
 /// Threading: thread-safe. Parsing takes linear time, and may run anywhere. A search compiles the
 /// expression and cannot be interrupted, so it must not run on an event loop or in apply.
 ///

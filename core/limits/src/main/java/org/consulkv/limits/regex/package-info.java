@@ -1,4 +1,4 @@
-/// Regular expressions from outside the process, with bounds on their memory and time (ADR 0193).
+/// Regular expressions from outside the process, with bounds on their memory and time.
 @NullMarked
 package org.consulkv.limits.regex;
 

@@ -9,6 +9,9 @@ import org.consulkv.base.binary.Bytes;
 
 /// Calls other agents. All calls to an address share a connection, which is opened on first use.
 ///
+/// A caller names the datacenter that the server's certificate must prove. It is never derived from
+/// the address, because gossip would then decide which certificate is accepted.
+///
 /// Threading: thread-safe. Futures complete on network threads, which must not be blocked.
 public interface RpcClient extends AutoCloseable {
   /// Sends a request and completes with the response, or fails with an [RpcException]. Cancelling

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [org.consulkv.state.Transaction#rollback] does not undo changes to it.
 ///
+/// Eviction follows the largest branch at each fork. Dropping the oldest changes instead would let
+/// a token for one key erase the history of all others.
+///
 /// Threading: confined to the apply thread.
 public final class HistoryUsage {
   /// The symbols that follow the last byte of a key.

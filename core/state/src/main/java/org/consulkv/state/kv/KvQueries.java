@@ -13,6 +13,9 @@ import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
 /// Queries on the key-value table.
+///
+/// Unlike in Consul, the index of a listing does not decrease when tombstones are removed: a
+/// listing with any entry or tombstone reports at least the greatest index of all removed ones.
 public final class KvQueries {
   private KvQueries() {}
 

@@ -5,6 +5,9 @@ import java.util.List;
 
 /// The parts of the state that a query read. A change to one of them may change the query's result.
 ///
+/// As in Consul, a prefix without keys is watched at the deepest node that shares its beginning, so
+/// writes to neighbours wake it too. Spring Cloud Consul depends on these early answers.
+///
 /// Threading: filled and armed by one thread; the armed action may run on any thread.
 public final class WatchSet {
   /// For reads that will not wait. Collects nothing.

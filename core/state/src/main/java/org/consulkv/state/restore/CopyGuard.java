@@ -11,8 +11,11 @@ import org.consulkv.state.Transaction;
 import org.consulkv.state.radix.WatchSet;
 
 /// Records which tables clients have changed since the state was copied from a cluster that it
-/// follows, so that the next copy does not undo their changes unnoticed (ADR 0351). Its table is
-/// empty in a cluster that has never followed another.
+/// follows, so that the next copy does not undo their changes unnoticed. Its table is empty in a
+/// cluster that has never followed another.
+///
+/// Refusing writes instead would leave an interrupted migration with a cluster that cannot revoke a
+/// token.
 public final class CopyGuard {
   /// The only row.
   ///

@@ -37,6 +37,9 @@ import org.consulkv.state.txn.TxnCodec;
 import org.jspecify.annotations.Nullable;
 
 /// Writes and reads the message `LogCommand` of `log.proto`, which holds a command of any kind.
+///
+/// A server stops at an unknown command that is not marked as skippable, because its state would
+/// otherwise silently differ from that of the others.
 public final class CommandCodec {
   private static final int KIND = 1;
   private static final int IGNORABLE = 2;

@@ -24,7 +24,7 @@ import org.consulkv.state.restore.RestoreCommand;
 
 /// Undoes a command that directs a probe to the value of a key, unless it was authorized for that
 /// and the value is an address. It examines what the command has changed, so it covers every way to
-/// write a key, and no binding can slip in between authorization and apply (ADR 0630).
+/// write a key, and no binding can slip in between authorization and apply.
 public final class ProbeGuard {
   /// The command changed nothing. It needs [Ownership#ofProbes] for these nodes.
   ///

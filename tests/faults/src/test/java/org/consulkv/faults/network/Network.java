@@ -22,6 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// A virtual network: a switch and its hosts. The process that creates it is one of the hosts and
 /// always reaches all others.
 ///
+/// Relays of ports would see connections instead of packets, and containers need features that the
+/// kernels of build machines lack.
+///
 /// Threading: thread-safe. One thread per host reads its packets and delivers them, or schedules
 /// them for later delivery.
 public final class Network implements AutoCloseable {

@@ -50,6 +50,9 @@ import org.consulkv.state.store.Tables;
 /// Converts the `state.bin` of Consul to a state image, in one pass and without keeping the rows in
 /// memory.
 ///
+/// Unknown records and fields are reported. If an omission may restrict access, the file is refused
+/// unless the request has `force`, because scripts do not read reports.
+///
 /// Threading: confined to one thread.
 public final class ConsulImport {
   /// The new state continues this far above the index of the snapshot. The old cluster usually

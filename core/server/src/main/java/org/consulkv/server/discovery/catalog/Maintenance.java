@@ -23,7 +23,7 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
-/// Maintenance mode of any node or instance in the catalog (ADR 0531).
+/// Maintenance mode of any node or instance in the catalog.
 public final class Maintenance {
   private static final int MAX_REASON_LENGTH = 4_096;
 

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// waiter is an object in a list and needs no thread.
 ///
 /// A query that visits many rows pauses after each answer. The changes and the waiters that arrive
-/// meanwhile share the next evaluation, so its cost per second does not grow with either (ADR
-/// 0476).
+/// meanwhile share the next evaluation, so its cost per second does not grow with either.
 ///
 /// Threading: thread-safe. The apply thread only starts a task; queries are evaluated on the
 /// executor of one of the waiters, or by the [QueryEvaluator] if they are long.

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// A waiter that joins during a refresh may have seen a later state than that refresh reads. If the
 /// state has changed meanwhile, the next refresh answers it.
 ///
+/// Clients that arrive during a pause do not get the previous result, because it may be older than
+/// a write that they have seen.
+///
 /// Threading: guarded by its own lock. Queries are evaluated and results delivered without the
 /// lock, and the apply thread never takes it.
 final class QueryGroup<R> {

@@ -7,8 +7,10 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 
 /// Keeps the resident memory of an agent in proportion to its live data. The serial collector lets
-/// the old generation grow to the maximum of the heap before it collects it (ADR 0074). Concurrent
-/// collectors return memory by themselves, and are left alone.
+/// the old generation grow to the maximum of the heap before it collects it. Concurrent collectors
+/// return memory by themselves, and are left alone.
+///
+/// A large heap is not trimmed, because the pause could cause an election.
 ///
 /// Threading: confined to the timer thread.
 public final class HeapTrimmer {

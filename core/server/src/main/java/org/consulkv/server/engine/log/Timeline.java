@@ -7,6 +7,8 @@ import org.consulkv.state.Snapshot;
 /// recovery each begin another timeline, in which the same index means another state. IDs and
 /// cursors that clients send back therefore contain the timeline.
 ///
+/// Clients can forge IDs, so permissions never depend on them.
+///
 /// @param id equal on all servers of a cluster
 /// @param isOriginal false after a restore or a recovery, when clients may know the same indexes
 ///   from the cluster that the state came from

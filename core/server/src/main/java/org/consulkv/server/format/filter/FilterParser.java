@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 ///        | value ["not"] "in" selector
 /// ```
 ///
+/// Errors name the tokens that were expected at the rightmost position that was reached, as those
+/// of Consul do. A parser generator would word them differently.
+///
 /// @see "Consul's documentation, HTTP API, Features, Filtering"
 final class FilterParser {
   private static final int MAX_LENGTH = 256 * 1024;

@@ -18,8 +18,8 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.SyncCommand.Edit;
 
-/// Writes and deletes keys under a prefix at one index (ADR 0515). Nothing is proposed before the
-/// whole body is received, valid and permitted.
+/// Writes and deletes keys under a prefix at one index. Nothing is proposed before the whole body
+/// is received, valid and permitted.
 ///
 /// @param expectedIndex the index of the list of the prefix, which must not have changed since
 /// @param message for the history; may be empty

@@ -17,6 +17,9 @@ import org.consulkv.state.kv.SyncCommand.Edit;
 /// Proposes the commands of syncs. Those that need staging take turns, so the state holds the parts
 /// of only one. [KvMaintenance] removes parts whose sync is not [running][#isRunning].
 ///
+/// A sync is staged in parts, which no query reads, and its last command applies them all. One
+/// large command would delay all other writes, and every buffer would have to hold it.
+///
 /// Threading: thread-safe. [#commit] blocks.
 public final class SyncProposer {
   /// A part has at most this size, or one edit. Other writes wait for one part at a time.

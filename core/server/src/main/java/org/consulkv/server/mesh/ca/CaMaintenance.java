@@ -27,7 +27,7 @@ public final class CaMaintenance implements AutoCloseable {
   private final PeriodicTask task;
   private long primaryIndex;
 
-  /// When the leader creates the authority, unless a request needs it earlier (ADR 0291).
+  /// When the leader creates the authority, unless a request needs it earlier.
   public enum Creation {
     AFTER_ELECTION,
     ON_DEMAND

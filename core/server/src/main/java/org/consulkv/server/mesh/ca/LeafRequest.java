@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /// The request of an agent of HashiCorp Consul for its own certificate, or for that of a service.
 ///
+/// Only the key and the alternative names of a request are trusted; the server builds the SPIFFE
+/// id.
+///
 /// @param host the trust domain in its SPIFFE id. An agent that starts does not know it yet.
 /// @param name of the node or the service
 public record LeafRequest(

@@ -26,6 +26,9 @@ import org.consulkv.state.configentry.ConfigEntry;
 
 /// The kinds of configuration entries and their fields, as Consul's documentation lists them. A new
 /// kind or field is a line here; rules beyond types are in [ConfigEntryValidator].
+///
+/// Entries are stored as generic values and not as a class for each kind, because most of their
+/// fields are only stored and returned. A new field needs no new encoding.
 final class ConfigKinds {
   static final String MESH = "mesh";
   static final String SERVICE_INTENTIONS = ConfigEntry.SERVICE_INTENTIONS;

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /// Copies configuration entries, and thus intentions, from the primary datacenter while this server
 /// leads a secondary one. Each round sends the digest of the replica and applies the difference.
 ///
+/// The difference is one command that skips the rules between entries, because there may be no
+/// order in which each single write is valid.
+///
 /// Threading: one round at a time; the results are volatile.
 public final class ConfigReplicator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReplicator.class);

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /// Copies policies, roles and global tokens from the primary datacenter, on the leader of a
 /// secondary one. Each round sends the digest of the replica and applies the returned changes.
 ///
+/// Neither side stores a position, so a restore or missed changes need no special case. One command
+/// covers all three tables, so a token never arrives before a policy that restricts it.
+///
 /// Threading: guarded by its own lock, which is not held during calls and writes.
 public final class AclReplicator {
   private static final Logger LOG = LoggerFactory.getLogger(AclReplicator.class);

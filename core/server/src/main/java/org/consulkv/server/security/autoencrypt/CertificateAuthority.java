@@ -42,6 +42,8 @@ import org.slf4j.LoggerFactory;
 /// The certificate authority of `auto_encrypt`. The leader creates its root when it is first
 /// needed. From then on every server can sign, also while there is no leader.
 ///
+/// Outgoing connections never trust it, and its certificates never have the role of a server.
+///
 /// Threading: thread-safe.
 public final class CertificateAuthority {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateAuthority.class);

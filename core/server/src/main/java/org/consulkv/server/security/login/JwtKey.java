@@ -25,8 +25,12 @@ import java.util.stream.Stream;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
 
-/// A public key that verifies the signatures of JWTs, with Nimbus JOSE+JWT (ADR 0232). Ed25519 uses
-/// the JDK, because Nimbus needs another library for it.
+/// A public key that verifies the signatures of JWTs, with Nimbus JOSE+JWT. Ed25519 uses the JDK,
+/// because Nimbus needs another library for it.
+///
+/// Nimbus gets only the algorithm, the signed bytes, the signature and the public key. Its parser
+/// of tokens is not used, because it parses keys and certificates in the header before anything is
+/// verified.
 ///
 /// @param id empty if the key has none
 record JwtKey(String id, PublicKey key) {

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /// The authorization code flow (OpenID Connect Core 1.0, section 3.1) with PKCE (RFC 7636).
 ///
+/// Pending logins are kept in the leader's memory. In the log, callers without a token could cause
+/// writes to disk.
+///
 /// Threading: thread-safe. Both steps block while they call the provider.
 final class OidcFlow {
   private static final Logger LOG = LoggerFactory.getLogger(OidcFlow.class);
