@@ -15,6 +15,8 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
+# They follow from the properties of a route, so they are recorded once.
+COMMON_PARAMETERS = {"cached", "hash", "index", "leader", "max_stale", "pretty", "wait"}
 MANAGEMENT_TOKEN = "10000000-0000-4000-8000-000000000000"
 TARGET = "127.0.0.1:9000"  # of health checks
 TIMEOUT_SECONDS = 180
@@ -181,8 +183,9 @@ def state_version():
     return int(latest if latest.isdigit() else re.search(rf"int {latest} = (\d+);", source)[1])
 
 
-def names():
-    """The routes and parameters, commands, options and variables, keys and metrics that the sources describe."""
+def names(openapi):
+    """The routes and parameters, commands, options and variables, keys and metrics that the OpenAPI document and the
+    reference describe."""
     def rows(page, headings=r"#+ (.*)"):
         """Yields the heading and the first name of each row of a generated page; None for the heading itself."""
         for line in (ROOT / "docs/reference" / page).read_text().splitlines():
@@ -193,14 +196,14 @@ def names():
                 yield heading, match[1]
 
     found = set()
-    tables = ROOT / "api/http/src/main/resources/org/consulkv/http/openapi"
-    operations = (tables / "operations.txt").read_text()
-    for route, rest in re.findall(r"(?m)^([A-Z]+ (?!internal/)\S+)(.*(?:\n  .*)*)", re.sub(r"{\w+}", "{}", operations)):
-        parameters = re.findall(r" \?[\w-]+", rest.split(" -- ")[0])
-        found.update(f"route {route}{parameter}" for parameter in ["", *parameters])
-    # Routes add these by themselves, so operations.txt does not list them.
-    described = re.findall(r"(?m)^[\w-]+", (tables / "parameters.txt").read_text())
-    found.update(f"parameter {name}" for name in described if not re.search(rf"\?{name}(?![\w-])", operations))
+    for path, methods in openapi["paths"].items():
+        route = re.sub(r"{\w+}", "{}", path.removeprefix("/v1/"))
+        if route.startswith("internal/"):
+            continue
+        for method, operation in methods.items():
+            found.add(f"route {method.upper()} {route}")
+            for name in (parameter["name"] for parameter in operation["parameters"] if parameter["in"] == "query"):
+                found.add(f"parameter {name}" if name in COMMON_PARAMETERS else f"route {method.upper()} {route} ?{name}")
     variables = re.findall(r"\| `(CONSUL_\w+)` \|", (ROOT / "docs/reference/commands.md").read_text())
     found.update(f"variable {name}" for name in variables)
     # The options of `consul agent` are in groups, whose headings are not those of commands.

@@ -345,15 +345,18 @@ public final class HttpServer implements AutoCloseable {
       Agent agent, ReadHandler reading, RequestRouting routing, Executor mayBlock, Routes routes) {
 
     AgentConfig config = agent.config();
-    if (!config.acl().enabled()
-        && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
-      DisabledAclRoutes.addTo(routes, config.process().enableDebug());
-      return;
-    }
     AgentPolicy policy =
         new AgentPolicy(
             config.node().name(), config.acl().defaultPolicy(), config.acl().downPolicy());
-    new AclRoutes(reading, routing, policy, config.process().dataDir(), mayBlock).addTo(routes);
+    var acl = new AclRoutes(reading, routing, policy, config.process().dataDir(), mayBlock);
+    if (!config.acl().enabled()
+        && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
+      Routes enabled = new Routes();
+      acl.addTo(enabled);
+      DisabledAclRoutes.addTo(routes, enabled, config.process().enableDebug());
+    } else {
+      acl.addTo(routes);
+    }
   }
 
   /// Adds the routes for this agent's own services, checks, members and tokens.

@@ -29,7 +29,7 @@ final class RequestAdmission {
           "/v1/(acl|agent/(connect|health)|catalog/(?!nodes|datacenters)|config|connect/intentions"
               + "|discovery-chain|internal/ui).*");
 
-  /// Reads its tables at the first request with parameters, so that they do not delay the start.
+  /// Is loaded at the first request with parameters, so that it does not delay the start.
   private static final class Parameters {
     static final QueryParameters RULE = new QueryParameters();
   }

@@ -8,15 +8,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.Parameter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -30,6 +33,23 @@ class OpenApiTest {
       Pattern.compile(
           "\\w+ /v1/(acl/(clone/|create|destroy/|info/|list|update)|internal/(federation-states|ui/metrics-proxy/))|GET"
               + " /v1/operator/raft/transfer-leader");
+
+  /// The parameters that follow from the properties of a route.
+  private static final Set<String> COMMON =
+      Set.of(
+          "dc",
+          "hash",
+          "index",
+          "wait",
+          "stale",
+          "max_stale",
+          "consistent",
+          "leader",
+          "cached",
+          "pretty");
+
+  /// The packages that handle the requests of all routes, and contain no endpoint.
+  private static final Set<String> SHARED_STAGES = Set.of("http", "route", "read", "forward");
 
   private final RunningApi api = RunningApi.secured();
   private final JsonNode paths;
@@ -62,25 +82,66 @@ class OpenApiTest {
     }
     missing.removeIf(UNAVAILABLE.asMatchPredicate());
 
-    assertThat(missing).as("routes that openapi/operations.txt lacks").isEmpty();
+    assertThat(missing).as("methods without Route.describe").isEmpty();
     assertThat(paths.findValuesAsText("operationId")).isNotEmpty().doesNotHaveDuplicates();
   }
 
   @Test
-  void describesEveryParameterThatTheSourcesReadByName() throws IOException {
-    Pattern read = Pattern.compile("query(?:\\(\\))?\\s*\\.(?:has|first|value|all)\\(\"([^\"]+)\"");
+  void endpointsReadParametersByTheirConstants() throws IOException {
     Set<String> names = new TreeSet<>();
+    sources()
+        .forEach((file, source) -> {
+          if (!SHARED_STAGES.contains(file.getName(file.getNameCount() - 2).toString())) {
+            names.addAll(
+                find("query(?:\\(\\))?\\s*\\.(?:has|first|value|all)\\(\"([^\"]+)\"", source));
+          }
+        });
+
+    assertThat(names).as("parameters that are read by name").isEmpty();
+  }
+
+  @Test
+  void aFileWithRoutesReadsOnlyTheParametersThatTheyTake() throws IOException {
+    String constant = "\\bParameter\\.([A-Z_]+)\\b";
+    Set<String> undeclared = new TreeSet<>();
+    sources()
+        .forEach((file, source) -> {
+          if (source.contains(".describe(") && source.contains("addTo(Routes")) {
+            Set<String> used = find(constant, source);
+            for (String list : find("(?:\\.takes\\(|Parameter\\[] \\w+ =)([^);]*)", source)) {
+              used.removeAll(find(constant, list));
+            }
+            used.removeIf(name -> COMMON.contains(Parameter.valueOf(name).key()));
+            used.forEach(name -> undeclared.add(file.getFileName() + " " + name));
+          }
+        });
+
+    assertThat(undeclared).as("parameters without Route.takes").isEmpty();
+  }
+
+  @Test
+  void everyParameterIsTakenByARoute() {
+    assertThat(paths.findValuesAsText("description"))
+        .containsAll(Stream.of(Parameter.values()).map(Parameter::description).toList());
+  }
+
+  private static Map<Path, String> sources() throws IOException {
+    Map<Path, String> sources = new HashMap<>();
     try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        read.matcher(Files.readString(file)).results().forEach(name -> names.add(name.group(1)));
+        sources.put(file, Files.readString(file));
       }
     }
-    names.removeAll(Set.copyOf(paths.findValuesAsText("name")));
+    return sources;
+  }
 
-    // These two are alternatives to ?dc and to the header with the token.
-    assertThat(names)
-        .as("parameters that openapi/operations.txt lacks")
-        .containsExactly("datacenter", "token");
+  /// The first group of each match.
+  private static Set<String> find(String pattern, String text) {
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .results()
+        .map(match -> match.group(1))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   @Test

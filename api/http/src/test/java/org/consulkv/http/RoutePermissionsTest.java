@@ -262,9 +262,8 @@ class RoutePermissionsTest {
   }
 
   private static boolean writes(Case one) {
-    return one.guard().needs().isEmpty()
-        ? !one.method.name().equals("GET")
-        : one.guard().needs().endsWith(":write");
+    String needs = one.route.documentedPermission(one.method);
+    return needs.isEmpty() ? !one.method.name().equals("GET") : needs.endsWith(":write");
   }
 
   /// Changes whenever something else than tokens is written, of which expired ones are deleted.

@@ -98,7 +98,7 @@ public final class InternalRoutes {
   /// Signs the request in PEM that is the body; with `?agent` only that of an agent.
   public static final String CERTIFICATE = ROOT + "certificate";
 
-  private static final Guard READ_SERVICE = Guard.byOperation("service:read");
+  private static final Guard READ_SERVICE = Guard.LEFT_TO_OPERATION;
 
   private static final ResponseFormat<List<Check>> CHECKS =
       ResponseFormat.list(CatalogJson.STORED_CHECK::write);
@@ -145,11 +145,7 @@ public final class InternalRoutes {
         .answeredBy(Route.Scope.SERVER);
     routes
         .at(CERTIFICATE)
-        .on(
-            "POST",
-            Guard.byOperation("service:write or node:write"),
-            endpoints::sign,
-            SigningRequest.MAX_CHARACTERS);
+        .on("POST", Guard.LEFT_TO_OPERATION, endpoints::sign, SigningRequest.MAX_CHARACTERS);
     return routes;
   }
 

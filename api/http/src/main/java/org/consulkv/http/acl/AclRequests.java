@@ -10,6 +10,7 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -24,7 +25,6 @@ final class AclRequests {
   /// For routes that parse an id or forward the request before the operation, or that run none.
   static final Guard ACL_READ = Guard.on(Resource.ACL, Access.READ);
 
-  static final Guard BY_OPERATION = Guard.byOperation("acl:read");
   static final String MALFORMED_BODY = "Failed to decode request body";
 
   private AclRequests() {}
@@ -91,7 +91,7 @@ final class AclRequests {
   }
 
   /// The id in a parameter that selects from a list of this kind.
-  static Optional<AclId> parameterId(ApiRequest request, String kind, String parameter) {
+  static Optional<AclId> parameterId(ApiRequest request, String kind, Parameter parameter) {
     return Optional.of(request.query().first(parameter))
         .filter(given -> !given.isEmpty())
         .map(given -> id(given, "failed acl " + kind + " lookup by " + parameter));

@@ -18,6 +18,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -56,7 +57,11 @@ public record AclRoutes(
     new AuthMethodRoutes(reading).addTo(routes);
     LoginRoutes.addTo(routes, primary);
     TemplatedPolicyRoutes.addTo(routes);
-    routes.at("/v1/acl/bootstrap").on("PUT", Guard.NONE, routing.inPrimary(this::bootstrap));
+    routes
+        .at("/v1/acl/bootstrap")
+        .on("PUT", Guard.NONE, routing.inPrimary(this::bootstrap))
+        .describe("bootstrapAcl", "Create the first management token", ApiType.TOKEN)
+        .documentsBody(ApiType.BOOTSTRAP);
     routes
         .at("/v1/acl/replication")
         .on(
@@ -66,18 +71,28 @@ public record AclRoutes(
                 request.respond(
                     new ReplicationStatus.Get(request.capabilities().aclReplicator()),
                     ReplicationStatus.JSON))
+        .describe(
+            "readAclReplication",
+            "Read the state of the replication from the primary datacenter",
+            ApiType.REPLICATION)
         .answeredBy(Route.Scope.LEADER);
     routes
         .at("/v1/internal/acl/authorize")
         .on("POST", Guard.FILTERED, AclRoutes::authorize)
+        .describe(
+            "checkPermissions", "Check permissions of the token", ApiType.PERMISSION_CHECK.list())
+        .documentsBody(ApiType.PERMISSION_CHECK.list())
         .answeredBy(Route.Scope.SERVER);
     routes
         .at("/v1/acl/rules/translate")
         .on("POST", ACL_READ, AclRoutes::translate)
+        .describe("translateRules", "Translate rules from the legacy syntax", ApiType.TEXT)
+        .documentsBody(ApiType.TEXT)
         .answeredBy(Route.Scope.AGENT);
     routes
-        .at("/v1/acl/rules/translate/")
-        .on("GET", ACL_READ, primary.unlessReplicated(AclRoutes::translateToken));
+        .at("/v1/acl/rules/translate/{id}")
+        .on("GET", ACL_READ, primary.unlessReplicated(AclRoutes::translateToken))
+        .describe("translateTokenRules", "Translate the rules of a legacy token", ApiType.TEXT);
     for (String[] removed : REMOVED) {
       String message =
           removed[0] + " was removed in Consul 1.11: use /v1/acl/token and /v1/acl/policy";

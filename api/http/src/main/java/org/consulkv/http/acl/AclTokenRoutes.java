@@ -13,6 +13,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.NewToken;
@@ -46,23 +48,38 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         request ->
             reading.answerOwnToken(
                 request, new TokenReads.Own(request.effectiveToken()), OWN_TOKEN);
-    routes.at("/v1/acl/token").on("PUT", Guard.ACL_WRITE, create);
     routes
-        .at("/v1/acl/token/")
+        .at("/v1/acl/token")
+        .on("PUT", Guard.ACL_WRITE, create)
+        .describe("createToken", "Create a token", ApiType.TOKEN)
+        .documentsBody(ApiType.TOKEN);
+    routes
+        .at("/v1/acl/token/{id}")
         .onBlockingGet(ACL_READ, primary.unlessReplicated(this::read))
+        .describe("readToken", "Read a token by its accessor", ApiType.TOKEN)
+        .takes(Parameter.EXPANDED)
         .on(
             "PUT",
             Guard.ACL_WRITE,
             request -> (AclRequests.creates(request) ? create : update).answer(request))
+        .describe("updateToken", "Replace a token", ApiType.TOKEN)
+        .documentsBody(ApiType.TOKEN)
+        .describeBelow(
+            "/clone", "cloneToken", "Create a token with the same permissions", ApiType.TOKEN)
+        .documentsBody(ApiType.TOKEN)
         .on("DELETE", Guard.ACL_WRITE, primary.unlessLocal(AclTokenRoutes::isLocal, delete))
+        .describe("deleteToken", "Delete a token", ApiType.BOOL)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/token/self")
         .onBlockingGet(Guard.NONE, primary.unlessReplicated(readOwn))
+        .describe("readOwnToken", "Read the token of the request", ApiType.TOKEN)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")
         .onBlockingGet(ACL_READ, primary.unlessReplicated(this::list))
+        .describe("listTokens", "List the tokens", ApiType.TOKEN.list())
+        .takes(Parameter.POLICY, Parameter.ROLE, Parameter.AUTHMETHOD, Parameter.SERVICENAME)
         .with(ERRORS_CARRY_META);
   }
 
@@ -87,7 +104,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
 
   private void read(ApiRequest request) {
     AclId accessor = pathId(request, "token");
-    if (request.query().has("expanded")) {
+    if (request.query().has(Parameter.EXPANDED)) {
       reading.answer(
           request,
           new TokenReads.Expand(accessor, agent),
@@ -100,10 +117,10 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
   private void list(ApiRequest request) {
     var links =
         new TokenFilter(
-            parameterId(request, "token", "policy"),
-            parameterId(request, "token", "role"),
-            request.query().first("authmethod"));
+            parameterId(request, "token", Parameter.POLICY),
+            parameterId(request, "token", Parameter.ROLE),
+            request.query().first(Parameter.AUTHMETHOD));
     reading.answer(
-        request, new TokenReads.All(links, request.query().first("servicename")), TOKENS);
+        request, new TokenReads.All(links, request.query().first(Parameter.SERVICENAME)), TOKENS);
   }
 }

@@ -1,7 +1,6 @@
 package org.consulkv.http.acl;
 
 import static org.consulkv.http.acl.AclRequests.ACL_READ;
-import static org.consulkv.http.acl.AclRequests.BY_OPERATION;
 import static org.consulkv.http.acl.AclRequests.body;
 import static org.consulkv.http.acl.AclRequests.creates;
 import static org.consulkv.http.acl.AclRequests.delete;
@@ -15,6 +14,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.login.AuthMethodOperations;
 import org.consulkv.state.acl.AclId;
@@ -36,21 +37,50 @@ record AuthMethodRoutes(ReadHandler reading) {
         request -> delete(request, new AuthMethodOperations.Delete(name(request)));
     Route.Endpoint deleteRule =
         request -> delete(request, new AuthMethodOperations.DeleteRule(id(request)));
-    routes.at("/v1/acl/auth-method").on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod);
-    routes.at("/v1/acl/binding-rule").on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeRule);
+    routes
+        .at("/v1/acl/auth-method")
+        .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod)
+        .describe("createAuthMethod", "Create an auth method", ApiType.AUTH_METHOD)
+        .documentsBody(ApiType.AUTH_METHOD);
+    routes
+        .at("/v1/acl/binding-rule")
+        .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeRule)
+        .describe("createBindingRule", "Create a binding rule", ApiType.BINDING_RULE)
+        .documentsBody(ApiType.BINDING_RULE);
     List.of(
             routes
-                .at("/v1/acl/auth-method/")
-                .onBlockingGet(BY_OPERATION, this::method)
+                .at("/v1/acl/auth-method/{name}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::method)
+                .describe("readAuthMethod", "Read an auth method", ApiType.AUTH_METHOD)
+                .documentsPermission("acl:read")
                 .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod)
-                .on("DELETE", Guard.ACL_WRITE, deleteMethod),
-            routes.at("/v1/acl/auth-methods").onBlockingGet(BY_OPERATION, this::methods),
+                .describe("updateAuthMethod", "Replace an auth method", ApiType.AUTH_METHOD)
+                .documentsBody(ApiType.AUTH_METHOD)
+                .on("DELETE", Guard.ACL_WRITE, deleteMethod)
+                .describe(
+                    "deleteAuthMethod",
+                    "Delete an auth method with its binding rules and tokens",
+                    ApiType.BOOL),
             routes
-                .at("/v1/acl/binding-rule/")
+                .at("/v1/acl/auth-methods")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::methods)
+                .describe("listAuthMethods", "List the auth methods", ApiType.AUTH_METHOD.list())
+                .documentsPermission("acl:read"),
+            routes
+                .at("/v1/acl/binding-rule/{id}")
                 .onBlockingGet(ACL_READ, this::rule)
+                .describe("readBindingRule", "Read a binding rule", ApiType.BINDING_RULE)
                 .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeRule)
-                .on("DELETE", Guard.ACL_WRITE, deleteRule),
-            routes.at("/v1/acl/binding-rules").onBlockingGet(BY_OPERATION, this::rules))
+                .describe("updateBindingRule", "Replace a binding rule", ApiType.BINDING_RULE)
+                .documentsBody(ApiType.BINDING_RULE)
+                .on("DELETE", Guard.ACL_WRITE, deleteRule)
+                .describe("deleteBindingRule", "Delete a binding rule", ApiType.BOOL),
+            routes
+                .at("/v1/acl/binding-rules")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::rules)
+                .describe("listBindingRules", "List the binding rules", ApiType.BINDING_RULE.list())
+                .takes(Parameter.AUTHMETHOD)
+                .documentsPermission("acl:read"))
         .forEach(route -> route.with(ERRORS_CARRY_META));
   }
 
@@ -97,6 +127,8 @@ record AuthMethodRoutes(ReadHandler reading) {
 
   private void rules(ApiRequest request) {
     reading.answer(
-        request, new AuthMethodOperations.Rules(request.query().first("authmethod")), RULES);
+        request,
+        new AuthMethodOperations.Rules(request.query().first(Parameter.AUTHMETHOD)),
+        RULES);
   }
 }

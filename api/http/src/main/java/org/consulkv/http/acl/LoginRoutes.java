@@ -8,6 +8,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.TokenReads;
@@ -32,13 +33,30 @@ final class LoginRoutes {
             request -> new TokenReads.IsLocalSecret(request.effectiveToken()),
             request ->
                 AclRequests.delete(request, new LoginOperations.Logout(request.effectiveToken())));
-    routes.at("/v1/acl/login").on("POST", Guard.NONE, LoginRoutes::login);
-    routes.at("/v1/acl/logout").on("POST", Guard.NONE, logout);
-    routes.at("/v1/acl/oidc/auth-url").on("POST", Guard.NONE, LoginRoutes::begin, MAX_BEGIN_BYTES);
+    routes
+        .at("/v1/acl/login")
+        .on("POST", Guard.NONE, LoginRoutes::login)
+        .describe("logIn", "Exchange a bearer token of an auth method for a token", ApiType.TOKEN)
+        .documentsBody(ApiType.LOGIN);
+    routes
+        .at("/v1/acl/logout")
+        .on("POST", Guard.NONE, logout)
+        .describe("logOut", "Delete the token of a login", ApiType.BOOL);
+    routes
+        .at("/v1/acl/oidc/auth-url")
+        .on("POST", Guard.NONE, LoginRoutes::begin, MAX_BEGIN_BYTES)
+        .describe("beginOidcLogin", "Begin a login with OpenID Connect", ApiType.OIDC_URL)
+        .documentsBody(ApiType.OIDC_REQUEST);
     routes
         .at("/v1/acl/oidc/callback")
-        .on("POST", Guard.NONE, LoginRoutes::complete, MAX_CALLBACK_BYTES);
-    routes.at("/v1/internal/ui/oidc-auth-methods").on("GET", Guard.NONE, LoginRoutes::providers);
+        .on("POST", Guard.NONE, LoginRoutes::complete, MAX_CALLBACK_BYTES)
+        .describe("completeOidcLogin", "Complete a login with OpenID Connect", ApiType.TOKEN)
+        .documentsBody(ApiType.OIDC_CALLBACK);
+    routes
+        .at("/v1/internal/ui/oidc-auth-methods")
+        .on("GET", Guard.NONE, LoginRoutes::providers)
+        .describe(
+            "uiListOidcMethods", "List the auth methods for OpenID Connect", ApiType.OBJECT.list());
   }
 
   private static void login(ApiRequest request) {

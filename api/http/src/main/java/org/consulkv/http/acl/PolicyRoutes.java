@@ -1,7 +1,6 @@
 package org.consulkv.http.acl;
 
 import static org.consulkv.http.acl.AclRequests.ACL_READ;
-import static org.consulkv.http.acl.AclRequests.BY_OPERATION;
 import static org.consulkv.http.acl.AclRequests.body;
 import static org.consulkv.http.acl.AclRequests.creates;
 import static org.consulkv.http.acl.AclRequests.delete;
@@ -20,6 +19,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.PolicyOperations;
@@ -49,23 +50,58 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
         request -> delete(request, new PolicyOperations.Delete(pathId(request, "policy")));
     Route.Endpoint deleteRole =
         request -> delete(request, new RoleOperations.Delete(pathId(request, "role")));
-    routes.at("/v1/acl/policy").on("PUT", Guard.ACL_WRITE, writePolicy);
-    routes.at("/v1/acl/role").on("PUT", Guard.ACL_WRITE, writeRole);
+    routes
+        .at("/v1/acl/policy")
+        .on("PUT", Guard.ACL_WRITE, writePolicy)
+        .describe("createPolicy", "Create a policy", ApiType.POLICY)
+        .documentsBody(ApiType.POLICY)
+        .documentsHeader("X-Consul-Warning");
+    routes
+        .at("/v1/acl/role")
+        .on("PUT", Guard.ACL_WRITE, writeRole)
+        .describe("createRole", "Create a role", ApiType.ROLE)
+        .documentsBody(ApiType.ROLE);
     List.of(
             routes
-                .at("/v1/acl/policy/")
+                .at("/v1/acl/policy/{id}")
                 .onBlockingGet(ACL_READ, this::policy)
+                .describe("readPolicy", "Read a policy", ApiType.POLICY)
                 .on("PUT", Guard.ACL_WRITE, writePolicy)
-                .on("DELETE", Guard.ACL_WRITE, routing.inPrimary(deletePolicy)),
-            routes.at("/v1/acl/policy/name/").onBlockingGet(BY_OPERATION, this::policyByName),
-            routes.at("/v1/acl/policies").onBlockingGet(BY_OPERATION, this::policies),
+                .describe("updatePolicy", "Replace a policy", ApiType.POLICY)
+                .documentsBody(ApiType.POLICY)
+                .documentsHeader("X-Consul-Warning")
+                .on("DELETE", Guard.ACL_WRITE, routing.inPrimary(deletePolicy))
+                .describe("deletePolicy", "Delete a policy", ApiType.BOOL),
             routes
-                .at("/v1/acl/role/")
+                .at("/v1/acl/policy/name/{name}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::policyByName)
+                .describe("readPolicyByName", "Read a policy by its name", ApiType.POLICY)
+                .documentsPermission("acl:read"),
+            routes
+                .at("/v1/acl/policies")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::policies)
+                .describe(
+                    "listPolicies", "List the policies without their rules", ApiType.POLICY.list())
+                .documentsPermission("acl:read"),
+            routes
+                .at("/v1/acl/role/{id}")
                 .onBlockingGet(ACL_READ, this::role)
+                .describe("readRole", "Read a role", ApiType.ROLE)
                 .on("PUT", Guard.ACL_WRITE, writeRole)
-                .on("DELETE", Guard.ACL_WRITE, routing.inPrimary(deleteRole)),
-            routes.at("/v1/acl/role/name/").onBlockingGet(BY_OPERATION, this::roleByName),
-            routes.at("/v1/acl/roles").onBlockingGet(ACL_READ, this::roles))
+                .describe("updateRole", "Replace a role", ApiType.ROLE)
+                .documentsBody(ApiType.ROLE)
+                .on("DELETE", Guard.ACL_WRITE, routing.inPrimary(deleteRole))
+                .describe("deleteRole", "Delete a role", ApiType.BOOL),
+            routes
+                .at("/v1/acl/role/name/{name}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::roleByName)
+                .describe("readRoleByName", "Read a role by its name", ApiType.ROLE)
+                .documentsPermission("acl:read"),
+            routes
+                .at("/v1/acl/roles")
+                .onBlockingGet(ACL_READ, this::roles)
+                .describe("listRoles", "List the roles", ApiType.ROLE.list())
+                .takes(Parameter.POLICY))
         .forEach(route -> route.with(ERRORS_CARRY_META));
   }
 
@@ -123,6 +159,7 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
   }
 
   private void roles(ApiRequest request) {
-    reading.answer(request, new RoleOperations.All(parameterId(request, "role", "policy")), ROLES);
+    reading.answer(
+        request, new RoleOperations.All(parameterId(request, "role", Parameter.POLICY)), ROLES);
   }
 }

@@ -17,6 +17,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.Agent;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.acl.AgentTokens;
@@ -58,18 +60,54 @@ public final class AgentRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/self").on("GET", Guard.AGENT_READ, this::self);
-    routes.at("/v1/agent/members").on("GET", Guard.FILTERED, this::members);
-    routes.at("/v1/agent/metrics").on("GET", Guard.AGENT_READ, this::metrics);
-    routes.at("/v1/agent/host").on("GET", Guard.OPERATOR_READ, this::host);
-    routes.at("/v1/agent/version").on("GET", Guard.NONE, this::version);
-    routes.at("/v1/agent/ready").on("GET", Guard.NONE, this::ready);
-    routes.at("/v1/agent/reload").on("PUT", Guard.AGENT_WRITE, this::reload);
-    routes.at("/v1/agent/leave").on("PUT", Guard.AGENT_WRITE, this::leave);
-    routes.at("/v1/agent/token/").on("PUT", Guard.AGENT_WRITE, this::setToken);
+    routes
+        .at("/v1/agent/self")
+        .on("GET", Guard.AGENT_READ, this::self)
+        .describe("readAgent", "Read the agent's configuration and state", ApiType.AGENT_SELF);
+    routes
+        .at("/v1/agent/members")
+        .on("GET", Guard.FILTERED, this::members)
+        .describe("listMembers", "List the members of a gossip pool", ApiType.MEMBER.list())
+        .takes(Parameter.WAN, Parameter.SEGMENT, Parameter.FILTER);
+    routes
+        .at("/v1/agent/metrics")
+        .on("GET", Guard.AGENT_READ, this::metrics)
+        .describe("readMetrics", "Read the metrics", ApiType.METRICS, ApiType.TEXT)
+        .takes(Parameter.FORMAT_METRICS);
+    routes
+        .at("/v1/agent/host")
+        .on("GET", Guard.OPERATOR_READ, this::host)
+        .describe("readHost", "Describe the agent's machine", ApiType.OBJECT);
+    routes
+        .at("/v1/agent/version")
+        .on("GET", Guard.NONE, this::version)
+        .describe("readVersion", "Read the agent's version", ApiType.OBJECT);
+    routes
+        .at("/v1/agent/ready")
+        .on("GET", Guard.NONE, this::ready)
+        .describe(
+            "readReadiness",
+            "Check that this server is in the Raft group and has all writes",
+            ApiType.TEXT)
+        .documentsStatus(503);
+    routes
+        .at("/v1/agent/reload")
+        .on("PUT", Guard.AGENT_WRITE, this::reload)
+        .describe("reloadAgent", "Reload the configuration");
+    routes
+        .at("/v1/agent/leave")
+        .on("PUT", Guard.AGENT_WRITE, this::leave)
+        .describe("leaveCluster", "Leave the cluster and stop the agent");
+    routes
+        .at("/v1/agent/token/{kind}")
+        .on("PUT", Guard.AGENT_WRITE, this::setToken)
+        .describe("setAgentToken", "Set one of the agent's tokens")
+        .documentsBody(ApiType.AGENT_TOKEN);
     routes
         .at("/v1/internal/ui/agents")
         .on("GET", Guard.FILTERED, this::agents)
+        .describe("uiListAgents", "List the agents with their releases", ApiType.OBJECT.list())
+        .takes(Parameter.FILTER)
         .answeredBy(Route.Scope.DATACENTER);
   }
 
@@ -80,7 +118,7 @@ public final class AgentRoutes {
 
   /// Lists the members of a pool. Network segments are not supported; `_all` selects all members.
   private void members(ApiRequest request) {
-    String segment = request.query().first("segment");
+    String segment = request.query().first(Parameter.SEGMENT);
     if (!segment.isEmpty() && !segment.equals("_all")) {
       throw new ApiException(
           ErrorKind.REFUSED, "Network segments are not supported in this version of Consul");
@@ -89,7 +127,7 @@ public final class AgentRoutes {
     List<Member> members = request.caller().readable(READABLE, all);
     request.follow(
         filters.select(
-            request.query().first("filter"), text -> Filter.parse(text, MEMBER), members),
+            request.query().first(Parameter.FILTER), text -> Filter.parse(text, MEMBER), members),
         selected -> {
           var reply = request.reply(200);
           if (request.hasToken() && members.size() < all.size()) {
@@ -105,13 +143,13 @@ public final class AgentRoutes {
     List<Member> members = request.caller().readable(READABLE, agent.members(false));
     request.follow(
         filters.select(
-            request.query().first("filter"), text -> Filter.parse(text, SUMMARY), members),
+            request.query().first(Parameter.FILTER), text -> Filter.parse(text, SUMMARY), members),
         selected -> request.json(json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected)));
   }
 
   private void metrics(ApiRequest request) {
     boolean prometheus =
-        request.query().first("format").equals("prometheus")
+        request.query().first(Parameter.FORMAT_METRICS).equals("prometheus")
             || AcceptedMetricsFormat.isPrometheus(request.header("Accept"));
     if (!prometheus) {
       request.json(json -> AgentJson.METRICS.write(json, agent.metrics().dump()));

@@ -7,6 +7,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.TokenWatch;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.local.LocalChangeNotifier.Subscription;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
@@ -36,7 +37,7 @@ final class BlockingServiceRead implements PendingResponse {
     this.state = state;
     this.serviceJson = serviceJson;
     this.id = id;
-    knownHash = request.query().first("hash");
+    knownHash = request.query().first(Parameter.HASH);
   }
 
   /// Responds immediately, or when the service changes or the time is up.

@@ -11,6 +11,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.local.LocalCheck;
 import org.consulkv.node.local.LocalPermissions;
 import org.consulkv.node.local.LocalState;
@@ -47,32 +49,49 @@ public final class CheckRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/agent/checks").on("GET", Guard.FILTERED, this::checks),
+            routes
+                .at("/v1/agent/checks")
+                .on("GET", Guard.FILTERED, this::checks)
+                .describe("listLocalChecks", "List the agent's health checks", ApiType.CHECK.map())
+                .takes(Parameter.FILTER),
             routes
                 .at("/v1/agent/check/register")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+                .describe("registerCheck", "Register a health check")
+                .documentsBody(ApiType.CHECK_DEFINITION),
             routes
-                .at("/v1/agent/check/deregister/")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister),
+                .at("/v1/agent/check/deregister/{id}")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+                .describe("deregisterCheck", "Remove a health check from the agent"),
             routes
-                .at("/v1/agent/check/pass/")
+                .at("/v1/agent/check/pass/{id}")
                 .on(
                     "PUT",
                     Guard.DECIDED_BY_ENDPOINT,
-                    request -> report(request, CheckStatus.PASSING)),
+                    request -> report(request, CheckStatus.PASSING))
+                .describe("passCheck", "Set a TTL check to passing")
+                .takes(Parameter.NOTE),
             routes
-                .at("/v1/agent/check/warn/")
+                .at("/v1/agent/check/warn/{id}")
                 .on(
                     "PUT",
                     Guard.DECIDED_BY_ENDPOINT,
-                    request -> report(request, CheckStatus.WARNING)),
+                    request -> report(request, CheckStatus.WARNING))
+                .describe("warnCheck", "Set a TTL check to warning")
+                .takes(Parameter.NOTE),
             routes
-                .at("/v1/agent/check/fail/")
+                .at("/v1/agent/check/fail/{id}")
                 .on(
                     "PUT",
                     Guard.DECIDED_BY_ENDPOINT,
-                    request -> report(request, CheckStatus.CRITICAL)),
-            routes.at("/v1/agent/check/update/").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update))
+                    request -> report(request, CheckStatus.CRITICAL))
+                .describe("failCheck", "Set a TTL check to critical")
+                .takes(Parameter.NOTE),
+            routes
+                .at("/v1/agent/check/update/{id}")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+                .describe("updateCheck", "Set the status and output of a TTL check")
+                .documentsBody(ApiType.CHECK_UPDATE))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
 
@@ -82,7 +101,7 @@ public final class CheckRoutes {
             .caller()
             .readable(
                 AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
-    String filter = request.query().first("filter");
+    String filter = request.query().first(Parameter.FILTER);
     request.follow(
         filters.select(filter, text -> Filter.parse(text, CatalogSelectors.CHECK, ""), readable),
         checks -> respond(request, checks));
@@ -135,7 +154,7 @@ public final class CheckRoutes {
   }
 
   private void report(ApiRequest request, CheckStatus status) {
-    heartbeat(request, status, request.query().first("note"));
+    heartbeat(request, status, request.query().first(Parameter.NOTE));
   }
 
   private void update(ApiRequest request) {

@@ -10,6 +10,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.local.LocalHealth;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
@@ -32,10 +34,27 @@ public final class LocalHealthRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/health/service/id/").on("GET", Guard.DECIDED_BY_ENDPOINT, this::byId);
     routes
-        .at("/v1/agent/health/service/name/")
-        .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName);
+        .at("/v1/agent/health/service/id/{id}")
+        .on("GET", Guard.DECIDED_BY_ENDPOINT, this::byId)
+        .describe(
+            "readLocalHealth",
+            "Read the health of a service of the agent; the status is 429 for a warning and 503 if"
+                + " it is critical",
+            ApiType.LOCAL_HEALTH.or(ApiType.STRING),
+            ApiType.TEXT)
+        .takes(Parameter.FORMAT_HEALTH)
+        .documentsStatus(404, 429, 503);
+    routes
+        .at("/v1/agent/health/service/name/{service}")
+        .on("GET", Guard.on(Resource.SERVICE, Access.READ), this::byName)
+        .describe(
+            "listLocalHealth",
+            "Read the health of the agent's services of one name",
+            ApiType.LOCAL_HEALTH.list(),
+            ApiType.TEXT)
+        .takes(Parameter.FORMAT_HEALTH)
+        .documentsStatus(404, 429, 503);
   }
 
   private void byId(ApiRequest request) {
@@ -108,7 +127,7 @@ public final class LocalHealthRoutes {
   }
 
   private static boolean wantsText(ApiRequest request) {
-    Optional<String> format = request.query().value("format");
+    Optional<String> format = request.query().value(Parameter.FORMAT_HEALTH);
     return format.isPresent()
         ? format.get().equals("text")
         : request.header("Accept").equals("text/plain");

@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.Agent;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.server.engine.error.ApiException;
@@ -22,14 +23,22 @@ public final class MembershipRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/join/").on("PUT", Guard.AGENT_WRITE, this::join);
-    routes.at("/v1/agent/force-leave/").on("PUT", Guard.OPERATOR_WRITE, this::forceLeave);
+    routes
+        .at("/v1/agent/join/{address}")
+        .on("PUT", Guard.AGENT_WRITE, this::join)
+        .describe("joinCluster", "Join the pool of another agent")
+        .takes(Parameter.WAN);
+    routes
+        .at("/v1/agent/force-leave/{node}")
+        .on("PUT", Guard.OPERATOR_WRITE, this::forceLeave)
+        .describe("forceLeave", "Mark a failed member as left")
+        .takes(Parameter.PRUNE, Parameter.WAN);
   }
 
   /// Whether the request concerns the WAN pool: `?wan` with any value, as in Consul. Without a
   /// value it has no effect.
   static boolean namesWan(ApiRequest request) {
-    return !request.query().first("wan").isEmpty();
+    return !request.query().first(Parameter.WAN).isEmpty();
   }
 
   private void join(ApiRequest request) {
@@ -40,8 +49,8 @@ public final class MembershipRoutes {
 
   private void forceLeave(ApiRequest request) {
     String node = request.restText();
-    boolean prune = request.query().has("prune");
-    boolean wan = request.query().has("wan");
+    boolean prune = request.query().has(Parameter.PRUNE);
+    boolean wan = request.query().has(Parameter.WAN);
     String token = request.effectiveToken();
     change(request, () -> agent.forceLeave(node, prune, wan, token));
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsHistory;
 
@@ -19,7 +20,10 @@ public final class MetricsHistoryRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/metrics/history").on("GET", Guard.AGENT_READ, this::history);
+    routes
+        .at("/v1/agent/metrics/history")
+        .on("GET", Guard.AGENT_READ, this::history)
+        .describe("readMetricsHistory", "Read the main metrics of the last hour", ApiType.OBJECT);
   }
 
   private void history(ApiRequest request) {

@@ -5,6 +5,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.server.format.json.Json;
@@ -20,7 +21,11 @@ public final class MetricsStreamRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/metrics/stream").on("GET", Guard.AGENT_READ, this::stream);
+    routes
+        .at("/v1/agent/metrics/stream")
+        .on("GET", Guard.AGENT_READ, this::stream)
+        .describe(
+            "streamMetrics", "Follow the metrics, one JSON object for each interval", ApiType.TEXT);
   }
 
   private void stream(ApiRequest request) {

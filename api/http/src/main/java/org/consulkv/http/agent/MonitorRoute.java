@@ -7,6 +7,8 @@ import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.
@@ -18,16 +20,20 @@ public final class MonitorRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/monitor").on("GET", Guard.AGENT_READ, this::monitor);
+    routes
+        .at("/v1/agent/monitor")
+        .on("GET", Guard.AGENT_READ, this::monitor)
+        .describe("streamLog", "Follow the agent's log", ApiType.TEXT)
+        .takes(Parameter.LOGLEVEL, Parameter.LOGJSON);
   }
 
   private void monitor(ApiRequest request) {
-    String requested = request.query().first("loglevel");
+    String requested = request.query().first(Parameter.LOGLEVEL);
     LogLevel level =
         LogLevel.parse(requested.isEmpty() ? "INFO" : requested)
             .orElseThrow(
                 () -> ApiRequest.badRequest("Bad request: Unknown log level: " + requested));
-    boolean json = request.query().has("logjson");
+    boolean json = request.query().has(Parameter.LOGJSON);
     ResponseStream answer = request.exchange().stream(request.reply(200));
     LogStream.Subscription subscription =
         logs.subscribe(level, json, line -> answer.offer(line.getBytes(UTF_8)));

@@ -16,6 +16,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.local.LocalPermissions;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
@@ -59,22 +61,37 @@ public final class ServiceRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/agent/services").on("GET", Guard.FILTERED, this::services),
             routes
-                .at("/v1/agent/service/")
+                .at("/v1/agent/services")
+                .on("GET", Guard.FILTERED, this::services)
+                .describe("listLocalServices", "List the agent's services", ApiType.SERVICE.map())
+                .takes(Parameter.FILTER),
+            routes
+                .at("/v1/agent/service/{id}")
                 .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, this::service)
+                .describe("readLocalService", "Read a service of the agent", ApiType.SERVICE)
                 .with(Route.Trait.BLOCKS_ON_HASH),
             routes
                 .at("/v1/agent/service/register")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register),
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+                .describe("registerService", "Register a service")
+                .takes(Parameter.REPLACE_EXISTING_CHECKS)
+                .documentsBody(ApiType.SERVICE_DEFINITION),
             routes
-                .at("/v1/agent/service/deregister/")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister),
+                .at("/v1/agent/service/deregister/{id}")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+                .describe("deregisterService", "Remove a service from the agent"),
             routes
-                .at("/v1/agent/service/maintenance/")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService))
+                .at("/v1/agent/service/maintenance/{id}")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService)
+                .describe("setServiceMaintenance", "Begin or end the maintenance of a service")
+                .takes(Parameter.ENABLE, Parameter.REASON))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
-    routes.at("/v1/agent/maintenance").on("PUT", Guard.NODE_WRITE, this::maintainNode);
+    routes
+        .at("/v1/agent/maintenance")
+        .on("PUT", Guard.NODE_WRITE, this::maintainNode)
+        .describe("setNodeMaintenance", "Begin or end the maintenance of the node")
+        .takes(Parameter.ENABLE, Parameter.REASON);
   }
 
   private void services(ApiRequest request) {
@@ -84,7 +101,7 @@ public final class ServiceRoutes {
             .readable(
                 AgentPermissions.SERVICES,
                 state.services().stream().map(LocalService::service).toList());
-    String filter = request.query().first("filter");
+    String filter = request.query().first(Parameter.FILTER);
     request.follow(
         filters.select(filter, text -> Filter.parse(text, CatalogSelectors.SERVICE), readable),
         services -> request.json(json -> serviceJson.map(json, services)));
@@ -96,7 +113,7 @@ public final class ServiceRoutes {
   }
 
   private static Duration wait(ApiRequest request) {
-    String wait = request.query().first("wait");
+    String wait = request.query().first(Parameter.WAIT);
     try {
       return wait.isEmpty() ? Duration.ZERO : GoDuration.parse(wait);
     } catch (IllegalArgumentException e) {
@@ -120,7 +137,7 @@ public final class ServiceRoutes {
                 .flatMap(names -> names)
                 .toList());
 
-    Optional<String> replace = request.query().value("replace-existing-checks");
+    Optional<String> replace = request.query().value(Parameter.REPLACE_EXISTING_CHECKS);
     boolean replaces =
         replace.isPresent()
             && (replace.get().isEmpty()
@@ -154,7 +171,7 @@ public final class ServiceRoutes {
       throw ApiRequest.badRequest("Missing service ID");
     }
     boolean enable = RegisterRoutes.enable(request);
-    String reason = request.query().first("reason");
+    String reason = request.query().first(Parameter.REASON);
     changes.apply(
         request,
         () -> permissions.toChangeService(id),
@@ -163,7 +180,7 @@ public final class ServiceRoutes {
 
   private void maintainNode(ApiRequest request) {
     boolean enable = RegisterRoutes.enable(request);
-    String reason = request.query().first("reason");
+    String reason = request.query().first(Parameter.REASON);
     changes.apply(request, () -> registrations.maintainNode(enable, reason, request.token()));
   }
 }

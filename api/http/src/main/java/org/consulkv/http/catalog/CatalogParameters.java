@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.WanAddresses;
 import org.consulkv.server.format.filter.Filter;
@@ -21,17 +22,17 @@ public final class CatalogParameters {
     if (query.isEmpty()) {
       return new ListOptions<>(Map.of(), Filter.parse("", selectors), "");
     }
-    String near = query.first("near");
+    String near = query.first(Parameter.NEAR);
     return new ListOptions<>(
         nodeMeta(query),
-        Filter.parse(query.first("filter"), selectors),
+        Filter.parse(query.first(Parameter.FILTER), selectors),
         near.equals(THIS_AGENT) ? request.nodeName() : near);
   }
 
   /// The key-value pairs of `?node-meta=key:value`, all of which must match.
   static Map<String, String> nodeMeta(QueryString query) {
     Map<String, String> meta = new LinkedHashMap<>();
-    for (String pair : query.all("node-meta")) {
+    for (String pair : query.all(Parameter.NODE_META)) {
       int colon = pair.indexOf(':');
       meta.put(
           colon < 0 ? pair : pair.substring(0, colon), colon < 0 ? "" : pair.substring(colon + 1));

@@ -17,6 +17,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.server.discovery.catalog.CatalogJson;
@@ -77,30 +79,65 @@ public final class CatalogRoutes {
     routes
         .at("/v1/catalog/datacenters")
         .on("GET", Guard.NONE, this::datacenters)
+        .describe("listDatacenters", "List the datacenters, nearest first", ApiType.STRING.list())
         .with(Route.Trait.CACHED);
     Route services =
-        routes.at("/v1/catalog/services").onBlockingGet(Guard.FILTERED, this::services);
+        routes
+            .at("/v1/catalog/services")
+            .onBlockingGet(Guard.FILTERED, this::services)
+            .describe(
+                "listServices",
+                "List the services with their tags; filter selects instances",
+                ApiType.STRING.list().map())
+            .takes(Parameter.NODE_META, Parameter.FILTER);
     Route service =
         routes
-            .at("/v1/catalog/service/")
-            .onBlockingGet(Guard.FILTERED, request -> instances(request, false));
+            .at("/v1/catalog/service/{service}")
+            .onBlockingGet(Guard.FILTERED, request -> instances(request, false))
+            .describe(
+                "listInstances", "List the instances of a service", ApiType.CATALOG_INSTANCE.list())
+            .takes(Parameter.TAG, Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER);
     List.of(
-            routes.at("/v1/catalog/nodes").onBlockingGet(Guard.FILTERED, this::nodes),
+            routes
+                .at("/v1/catalog/nodes")
+                .onBlockingGet(Guard.FILTERED, this::nodes)
+                .describe("listNodes", "List the nodes", ApiType.NODE.list())
+                .takes(Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             service.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
             routes
-                .at("/v1/catalog/node/")
-                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE)),
+                .at("/v1/catalog/node/{node}")
+                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE))
+                .describe(
+                    "readNode",
+                    "Read a node with its services by id",
+                    ApiType.NODE_WITH_SERVICES.nullable())
+                .takes(Parameter.FILTER),
             routes
-                .at("/v1/catalog/connect/")
+                .at("/v1/catalog/connect/{service}")
                 .onBlockingGet(Guard.FILTERED, request -> instances(request, true))
+                .describe(
+                    "listMeshInstances",
+                    "List the proxies and native instances of a service",
+                    ApiType.CATALOG_INSTANCE.list())
+                .takes(Parameter.TAG, Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER)
                 .with(Route.Trait.CACHED_AND_REFRESHED),
             routes
-                .at("/v1/catalog/gateway-services/")
-                .onBlockingGet(Guard.byOperation("service:read"), this::gatewayServices),
+                .at("/v1/catalog/gateway-services/{gateway}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayServices)
+                .describe(
+                    "listGatewayServices",
+                    "List the services of a gateway",
+                    ApiType.GATEWAY_SERVICE.list().nullable())
+                .documentsPermission("service:read"),
             routes
-                .at("/v1/catalog/node-services/")
-                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE_LIST)))
+                .at("/v1/catalog/node-services/{node}")
+                .onBlockingGet(Guard.FILTERED, request -> node(request, NODE_LIST))
+                .describe(
+                    "listNodeServices",
+                    "List the services of a node",
+                    ApiType.NODE_SERVICE_LIST.nullable())
+                .takes(Parameter.FILTER))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY));
   }
@@ -132,7 +169,7 @@ public final class CatalogRoutes {
   private void services(ApiRequest request) {
     ReadOptions options = reading.options(request);
     Map<String, String> meta = CatalogParameters.nodeMeta(request.query());
-    String filter = request.query().first("filter");
+    String filter = request.query().first(Parameter.FILTER);
     CatalogRead<Map<String, SortedSet<String>>> read =
         meta.isEmpty() && filter.isEmpty()
             ? new CatalogReads.Services()
@@ -144,7 +181,7 @@ public final class CatalogRoutes {
   private void instances(ApiRequest request, boolean connect) {
     ReadOptions options = reading.options(request);
     String name = required(request, "service name");
-    List<String> tags = request.query().all("tag");
+    List<String> tags = request.query().all(Parameter.TAG);
     var read =
         new CatalogReads.Instances(
             name, connect, tags, list(request, CatalogSelectors.INSTANCE), addresses(request));
@@ -165,7 +202,7 @@ public final class CatalogRoutes {
   private void node(ApiRequest request, ResponseFormat<Optional<NodeServices>> format) {
     ReadOptions options = reading.options(request);
     String name = required(request, "node name");
-    var filter = Filter.parse(request.query().first("filter"), CatalogSelectors.SERVICE);
+    var filter = Filter.parse(request.query().first(Parameter.FILTER), CatalogSelectors.SERVICE);
     reading.answer(
         request, options, new CatalogReads.OneNode(name, filter, addresses(request)), format);
   }

@@ -17,6 +17,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -35,6 +37,17 @@ import org.consulkv.state.catalog.Check;
 
 /// The reads of `/v1/health`.
 public final class HealthRoutes {
+  private static final Parameter[] CHECK_OPTIONS = {
+    Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER, Parameter.DETAILS_HEALTH
+  };
+  private static final Parameter[] INSTANCE_OPTIONS = {
+    Parameter.PASSING,
+    Parameter.TAG,
+    Parameter.NEAR,
+    Parameter.NODE_META,
+    Parameter.FILTER,
+    Parameter.DETAILS_HEALTH
+  };
   private static final ResponseFormat<List<Check>> CHECKS =
       ResponseFormat.list(CatalogJson.CHECK::write);
   private static final ResponseFormat<List<Health>> INSTANCES =
@@ -83,9 +96,24 @@ public final class HealthRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/health/node/").onBlockingGet(Guard.FILTERED, this::nodeChecks),
-            routes.at("/v1/health/checks/").onBlockingGet(Guard.FILTERED, this::serviceChecks),
-            routes.at("/v1/health/state/").onBlockingGet(Guard.FILTERED, this::checksInState))
+            routes
+                .at("/v1/health/node/{node}")
+                .onBlockingGet(Guard.FILTERED, this::nodeChecks)
+                .describe("listNodeChecks", "List the checks of a node", ApiType.CHECK.list())
+                .takes(Parameter.FILTER, Parameter.DETAILS_HEALTH),
+            routes
+                .at("/v1/health/checks/{service}")
+                .onBlockingGet(Guard.FILTERED, this::serviceChecks)
+                .describe("listServiceChecks", "List the checks of a service", ApiType.CHECK.list())
+                .takes(CHECK_OPTIONS),
+            routes
+                .at("/v1/health/state/{state}")
+                .onBlockingGet(Guard.FILTERED, this::checksInState)
+                .describe(
+                    "listChecksInState",
+                    "List the checks with a status, or \"any\"",
+                    ApiType.CHECK.list())
+                .takes(CHECK_OPTIONS))
         .forEach(route ->
             route.with(
                 Route.Trait.ERRORS_CARRY_META,
@@ -93,16 +121,31 @@ public final class HealthRoutes {
                 Route.Trait.REFUSES_NAMESPACES));
     List.of(
             routes
-                .at("/v1/health/service/")
-                .onBlockingGet(Guard.FILTERED, request -> health(request, Target.DIRECT)),
+                .at("/v1/health/service/{service}")
+                .onBlockingGet(Guard.FILTERED, request -> health(request, Target.DIRECT))
+                .describe(
+                    "listInstanceHealth",
+                    "List the instances of a service with their checks",
+                    ApiType.INSTANCE.list())
+                .takes(INSTANCE_OPTIONS),
             routes
-                .at("/v1/health/connect/")
-                .onBlockingGet(
-                    Guard.byOperation("service:read"), request -> health(request, Target.CONNECT)),
+                .at("/v1/health/connect/{service}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, request -> health(request, Target.CONNECT))
+                .describe(
+                    "listMeshHealth",
+                    "List the proxies and native instances of a service with their checks",
+                    ApiType.INSTANCE.list())
+                .takes(INSTANCE_OPTIONS)
+                .documentsPermission("service:read"),
             routes
-                .at("/v1/health/ingress/")
-                .onBlockingGet(
-                    Guard.byOperation("service:read"), request -> health(request, Target.INGRESS)))
+                .at("/v1/health/ingress/{service}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, request -> health(request, Target.INGRESS))
+                .describe(
+                    "listIngressHealth",
+                    "List the ingress gateways of a service with their checks",
+                    ApiType.INSTANCE.list())
+                .takes(INSTANCE_OPTIONS)
+                .documentsPermission("service:read"))
         .forEach(route ->
             route.with(
                 Route.Trait.REPORTS_CONSISTENCY,
@@ -132,7 +175,7 @@ public final class HealthRoutes {
 
   private void checks(
       ApiRequest request, ReadOptions options, HealthReads.CheckSelection selection) {
-    if (request.query().has("details")) {
+    if (request.query().has(Parameter.DETAILS_HEALTH)) {
       ListOptions<DetailedCheck> list = list(request, DetailedCheck.SELECTORS);
       var plain = new HealthReads.Checks(selection, list.unfiltered(CatalogSelectors.CHECK));
       reading.answer(
@@ -152,13 +195,15 @@ public final class HealthRoutes {
       return;
     }
     ListOptions<DetailedHealth> detailed =
-        request.query().has("details") ? list(request, DetailedHealth.SELECTORS) : null;
+        request.query().has(Parameter.DETAILS_HEALTH)
+            ? list(request, DetailedHealth.SELECTORS)
+            : null;
     var read =
         new HealthReads.Instances(
             name,
             target,
             passing.get(),
-            request.query().all("tag"),
+            request.query().all(Parameter.TAG),
             detailed == null
                 ? list(request, CatalogSelectors.HEALTH)
                 : detailed.unfiltered(CatalogSelectors.HEALTH),
@@ -185,7 +230,7 @@ public final class HealthRoutes {
 
   /// The value of `?passing`; true if it has no value, and empty if it is malformed.
   private static Optional<Boolean> passingOnly(ApiRequest request) {
-    Optional<String> passing = request.query().value("passing");
+    Optional<String> passing = request.query().value(Parameter.PASSING);
     try {
       return Optional.of(
           passing.isPresent()

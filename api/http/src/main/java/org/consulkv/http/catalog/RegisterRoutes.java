@@ -7,6 +7,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.engine.error.ApiException;
@@ -29,20 +31,30 @@ public final class RegisterRoutes {
     routes
         .at("/v1/catalog/register")
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+        .describe(
+            "registerInCatalog", "Write a node, a service and checks to the catalog", ApiType.BOOL)
+        .documentsBody(ApiType.REGISTRATION)
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
         .at("/v1/catalog/deregister")
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::deregister)
+        .describe("deregisterFromCatalog", "Remove a node, a service or a check", ApiType.BOOL)
+        .documentsBody(ApiType.DEREGISTRATION)
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
-        .at("/v1/catalog/maintenance/")
+        .at("/v1/catalog/maintenance/{node}")
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
+        .describe(
+            "setCatalogMaintenance",
+            "Begin or end the maintenance of any node, or of an instance on it",
+            ApiType.BOOL)
+        .takes(Parameter.ENABLE, Parameter.REASON, Parameter.SERVICE_MAINTENANCE)
         .with(Route.Trait.REFUSES_NAMESPACES);
   }
 
   /// The parameter `enable` of the endpoints for maintenance mode.
   public static boolean enable(ApiRequest request) {
-    Optional<String> enable = request.query().value("enable");
+    Optional<String> enable = request.query().value(Parameter.ENABLE);
     if (enable.isEmpty()) {
       throw ApiRequest.badRequest("Missing value for enable");
     }
@@ -54,7 +66,7 @@ public final class RegisterRoutes {
   }
 
   private void maintain(ApiRequest request) {
-    Optional<String> service = request.query().value("service");
+    Optional<String> service = request.query().value(Parameter.SERVICE_MAINTENANCE);
     if (service.filter(String::isEmpty).isPresent()) {
       throw ApiRequest.badRequest("Missing service ID"); // must not take the whole node out
     }
@@ -63,7 +75,7 @@ public final class RegisterRoutes {
             request.restText(),
             service.orElse(""),
             enable(request),
-            request.query().first("reason"),
+            request.query().first(Parameter.REASON),
             agents);
     request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }

@@ -10,6 +10,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.filter.Filter;
@@ -38,16 +40,35 @@ public final class ConfigRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/config").on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::put));
     routes
-        .at("/v1/config/")
-        .onBlockingGet(Guard.byOperation("service:read"), this::get)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete));
+        .at("/v1/config")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::put))
+        .describe("writeConfigEntry", "Write a configuration entry", ApiType.BOOL)
+        .takes(Parameter.CAS)
+        .documentsBody(ApiType.CONFIG_ENTRY);
+    routes
+        .at("/v1/config/{kind}")
+        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
+        .describe(
+            "listConfigEntries",
+            "List the configuration entries of a kind",
+            ApiType.CONFIG_ENTRY.list())
+        .takes(Parameter.FILTER)
+        .documentsPermission("service:read")
+        .describeBelow(
+            "/{name}", "readConfigEntry", "Read a configuration entry", ApiType.CONFIG_ENTRY)
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete))
+        .describeBelow(
+            "/{name}",
+            "deleteConfigEntry",
+            "Delete a configuration entry; with cas, only true means that it was deleted",
+            ApiType.OBJECT.or(ApiType.BOOL))
+        .takes(Parameter.CAS);
   }
 
   private void put(ApiRequest request) {
     Fields body = request.decode("Bad request: Request decoding failed: ", ConfigJson::read);
-    OptionalLong expectedIndex = expectedIndex(request.query().first("cas"));
+    OptionalLong expectedIndex = expectedIndex(request.query().first(Parameter.CAS));
     routing.require(request);
     request.run(
         new ConfigOperations.Put(ConfigEntries.parse(body), expectedIndex),
@@ -68,7 +89,7 @@ public final class ConfigRoutes {
 
     String name = slash < 0 ? "" : path.substring(slash + 1);
     if (name.isEmpty()) {
-      var filter = Filter.parse(request.query().first("filter"), ConfigSelectors.of(kind));
+      var filter = Filter.parse(request.query().first(Parameter.FILTER), ConfigSelectors.of(kind));
       reading.answer(request, options, new ConfigOperations.OfKind(kind, filter), LIST);
     } else {
       String missing = "Config entry not found for \"" + kind + "\" / \"" + name + "\"";
@@ -87,7 +108,7 @@ public final class ConfigRoutes {
       throw new ApiException(ErrorKind.NOT_FOUND, "Must provide both a kind and name to delete");
     }
     var delete = new ConfigOperations.Delete(path.substring(0, slash), path.substring(slash + 1));
-    OptionalLong expectedIndex = expectedIndex(request.query().first("cas"));
+    OptionalLong expectedIndex = expectedIndex(request.query().first(Parameter.CAS));
     if (expectedIndex.isEmpty()) {
       request.run(delete, _ -> request.json(json -> ConfigJson.write(json, Fields.NONE)));
       return;

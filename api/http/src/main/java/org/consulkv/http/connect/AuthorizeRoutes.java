@@ -14,6 +14,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Read;
@@ -41,13 +43,26 @@ public final class AuthorizeRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/connect/intentions/check")
-        .on("GET", Guard.byOperation("service:read"), guarded(this::check));
+        .on("GET", Guard.LEFT_TO_OPERATION, guarded(this::check))
+        .describe(
+            "checkIntention",
+            "Check whether one service may connect to another",
+            ApiType.INTENTION_DECISION)
+        .takes(
+            Parameter.STALE,
+            Parameter.CONSISTENT,
+            Parameter.SOURCE,
+            Parameter.DESTINATION,
+            Parameter.SOURCE_TYPE)
+        .documentsPermission("service:read");
     routes
         .at("/v1/agent/connect/authorize")
         .on(
             "POST",
             Guard.on(Resource.SERVICE, Access.WRITE, request -> field(request, "Target")),
             guarded(this::authorize))
+        .describe("authorizeConnection", "Authorize a connection", ApiType.CONNECTION_DECISION)
+        .documentsBody(ApiType.CONNECTION_REQUEST)
         .answeredBy(Route.Scope.SERVER)
         .with(Route.Trait.CACHED_AND_REFRESHED);
   }
@@ -55,7 +70,7 @@ public final class AuthorizeRoutes {
   private void check(ApiRequest request) {
     String source = ConnectRequests.source(request);
     String destination = ConnectRequests.destination(request);
-    String type = request.query().value("source-type").orElse("consul");
+    String type = request.query().value(Parameter.SOURCE_TYPE).orElse("consul");
     ConnectRequests.require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
     var check = new IntentionReads.Check(source, destination, byDefault(request));
     authorizeEarly(request, check);

@@ -5,7 +5,6 @@ import static org.consulkv.http.connect.ConnectRequests.guarded;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.http.read.ReadHandler;
@@ -15,6 +14,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -40,16 +41,27 @@ public final class CaRoutes {
   }
 
   public void addTo(Routes routes) {
-    for (String path : List.of("/v1/connect/ca/roots", "/v1/agent/connect/ca/roots")) {
-      routes
-          .at(path)
-          .onBlockingGet(Guard.NONE, guarded(this::roots))
-          .with(Route.Trait.ERRORS_CARRY_META);
-    }
+    routes
+        .at("/v1/connect/ca/roots")
+        .onBlockingGet(Guard.NONE, guarded(this::roots))
+        .describe("listRoots", "List the root certificates", ApiType.ROOTS, ApiType.TEXT)
+        .takes(Parameter.PEM)
+        .with(Route.Trait.ERRORS_CARRY_META);
+    routes
+        .at("/v1/agent/connect/ca/roots")
+        .onBlockingGet(Guard.NONE, guarded(this::roots))
+        .describe("listAgentRoots", "List the root certificates", ApiType.ROOTS)
+        .with(Route.Trait.ERRORS_CARRY_META);
     routes
         .at("/v1/connect/ca/configuration")
         .onBlockingGet(Guard.OPERATOR_WRITE, guarded(this::configuration))
-        .on("PUT", Guard.OPERATOR_WRITE, guarded(this::configure));
+        .describe(
+            "readCaConfiguration",
+            "Read the settings of the certificate authority",
+            ApiType.CA_CONFIGURATION)
+        .on("PUT", Guard.OPERATOR_WRITE, guarded(this::configure))
+        .describe("updateCaConfiguration", "Configure the certificate authority")
+        .documentsBody(ApiType.CA_CONFIGURATION);
   }
 
   /// Runs the step when the authority exists, or forwards the request to the leader to create it.
@@ -85,9 +97,11 @@ public final class CaRoutes {
   }
 
   private static boolean wantsPem(ApiRequest request) {
-    String value = request.query().first("pem");
+    String value = request.query().first(Parameter.PEM);
     try {
-      return value.isEmpty() ? request.query().has("pem") : GoNumberParser.bool("pem", value);
+      return value.isEmpty()
+          ? request.query().has(Parameter.PEM)
+          : GoNumberParser.bool("pem", value);
     } catch (ApiException e) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "The 'pem' query parameter must be a boolean value", e);

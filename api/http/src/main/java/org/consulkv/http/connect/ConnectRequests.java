@@ -3,6 +3,7 @@ package org.consulkv.http.connect;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -30,14 +31,14 @@ final class ConnectRequests {
   }
 
   static String source(ApiRequest request) {
-    return service("source", "Source", parameter(request, "source"));
+    return service("source", "Source", parameter(request, Parameter.SOURCE));
   }
 
   static String destination(ApiRequest request) {
-    return service("destination", "Destination", parameter(request, "destination"));
+    return service("destination", "Destination", parameter(request, Parameter.DESTINATION));
   }
 
-  static String parameter(ApiRequest request, String name) {
+  static String parameter(ApiRequest request, Parameter name) {
     require(request.query().has(name), "required query parameter '" + name + "' not set");
     return request.query().first(name);
   }

@@ -9,6 +9,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.ConfigJson;
@@ -36,9 +38,17 @@ public final class DiscoveryChainRoutes {
   public void addTo(Routes routes) {
     Guard read = Guard.on(Resource.SERVICE, Access.READ);
     routes
-        .at("/v1/discovery-chain/")
+        .at("/v1/discovery-chain/{service}")
         .onBlockingGet(read, guarded(request -> answer(request, ChainOverrides.NONE)))
+        .describe("readDiscoveryChain", "Compile the routes to a service", ApiType.DISCOVERY_CHAIN)
+        .takes(Parameter.COMPILE_DC)
         .on("POST", read, guarded(request -> answer(request, ChainOverrides.parse(request.body()))))
+        .describe(
+            "compileDiscoveryChain",
+            "Compile the routes to a service with other settings",
+            ApiType.DISCOVERY_CHAIN)
+        .takes(Parameter.STALE, Parameter.CONSISTENT, Parameter.COMPILE_DC)
+        .documentsBody(ApiType.CHAIN_OVERRIDES)
         .answeredBy(Route.Scope.SERVER)
         .with(
             Route.Trait.ERRORS_CARRY_META,
@@ -51,7 +61,7 @@ public final class DiscoveryChainRoutes {
       throw ApiRequest.badRequest("Bad request: Missing chain name");
     }
     String own = request.api().config().datacenter();
-    String requested = request.query().first("compile-dc");
+    String requested = request.query().first(Parameter.COMPILE_DC);
     var query =
         new ChainRead(
             new ChainCompiler.Request(

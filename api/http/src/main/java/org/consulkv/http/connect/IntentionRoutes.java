@@ -18,6 +18,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.mesh.intention.Intention;
@@ -48,18 +50,33 @@ public final class IntentionRoutes {
     routes
         .at("/v1/connect/intentions")
         .onBlockingGet(Guard.FILTERED, guarded(this::list))
+        .describe("listIntentions", "List the intentions", ApiType.INTENTION.list())
+        .takes(Parameter.FILTER)
         .on("POST", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::create)))
+        .describe("createIntention", "Create an intention with an id", ApiType.CREATED)
+        .documentsBody(ApiType.INTENTION)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
-        .at("/v1/connect/intentions/")
+        .at("/v1/connect/intentions/{id}")
         .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(this::getById))
+        .describe("readIntentionById", "Read an intention by its id", ApiType.INTENTION)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::update)))
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::deleteById)));
+        .describe("updateIntentionById", "Replace an intention by its id", ApiType.CREATED)
+        .documentsBody(ApiType.INTENTION)
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::deleteById)))
+        .describe("deleteIntentionById", "Delete an intention by its id", ApiType.BOOL);
     routes
         .at("/v1/connect/intentions/exact")
         .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(this::get))
+        .describe("readIntention", "Read an intention", ApiType.INTENTION)
+        .takes(Parameter.SOURCE, Parameter.DESTINATION)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::put)))
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::delete)));
+        .describe("writeIntention", "Write an intention", ApiType.BOOL)
+        .takes(Parameter.SOURCE, Parameter.DESTINATION)
+        .documentsBody(ApiType.INTENTION)
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::delete)))
+        .describe("deleteIntention", "Delete an intention", ApiType.BOOL)
+        .takes(Parameter.SOURCE, Parameter.DESTINATION);
     routes
         .at("/v1/connect/intentions/match")
         .onBlockingGet(
@@ -67,6 +84,9 @@ public final class IntentionRoutes {
                 "intention:read",
                 request -> IntentionReads.Matching.permission(matchedServices(request))),
             guarded(this::match))
+        .describe(
+            "matchIntentions", "List the intentions of services", ApiType.INTENTION.list().map())
+        .takes(Parameter.BY, Parameter.NAME_SERVICES)
         .with(
             Route.Trait.ERRORS_CARRY_META,
             Route.Trait.REPORTS_CONSISTENCY,
@@ -75,16 +95,17 @@ public final class IntentionRoutes {
 
   private void list(ApiRequest request) {
     Filter<Intention> filter =
-        Filter.parse(request.query().first("filter"), IntentionJson.SELECTORS);
+        Filter.parse(request.query().first(Parameter.FILTER), IntentionJson.SELECTORS);
     reading.answer(request, new IntentionReads.All(filter), LIST);
   }
 
   private void match(ApiRequest request) {
-    String by = ConnectRequests.parameter(request, "by");
+    String by = ConnectRequests.parameter(request, Parameter.BY);
     require(
         by.equals("source") || by.equals("destination"),
         "'by' parameter must be one of 'source' or 'destination'");
-    require(request.query().has("name"), "required query parameter 'name' not set");
+    require(
+        request.query().has(Parameter.NAME_SERVICES), "required query parameter 'name' not set");
     var query = new IntentionReads.Matching(by.equals("source"), matchedServices(request));
     reading.answer(
         request, reading.cached(request, reading.options(request), query), query, MATCHES);
@@ -92,7 +113,7 @@ public final class IntentionRoutes {
 
   private static Map<String, String> matchedServices(ApiRequest request) {
     Map<String, String> services = new LinkedHashMap<>();
-    for (String name : request.query().all("name")) {
+    for (String name : request.query().all(Parameter.NAME_SERVICES)) {
       services.put(name, ConnectRequests.service("name", "", name));
     }
     require(

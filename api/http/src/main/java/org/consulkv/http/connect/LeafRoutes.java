@@ -18,6 +18,8 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.TokenWatch;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.connect.Leaf;
 import org.consulkv.node.connect.LeafCache;
 import org.consulkv.server.engine.error.ApiException;
@@ -57,8 +59,10 @@ public final class LeafRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .at("/v1/agent/connect/ca/leaf/")
+        .at("/v1/agent/connect/ca/leaf/{service}")
         .onBlockingGet(Guard.on(Resource.SERVICE, Access.WRITE), this::get)
+        .describe("readLeaf", "Get a certificate and its key for a service", ApiType.LEAF)
+        .takes(Parameter.DC)
         .with(Route.Trait.REFUSES_NAMESPACES);
   }
 
@@ -66,7 +70,7 @@ public final class LeafRoutes {
     ConnectRequests.requireEnabled(request);
     ReadOptions options = ReadOptions.of(request);
     SpiffeIds.requireServiceName(request.restText());
-    String datacenter = request.query().first("dc");
+    String datacenter = request.query().first(Parameter.DC);
     if (!datacenter.isEmpty() && !datacenter.equals(request.api().config().datacenter())) {
       throw ApiRequest.badRequest(
           "Invalid dc: an agent issues certificates only for its own datacenter");

@@ -10,6 +10,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.coordinate.CoordinateJson;
 import org.consulkv.server.discovery.coordinate.CoordinateOperations;
@@ -54,24 +56,41 @@ public final class CoordinateRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/coordinate/datacenters").on("GET", Guard.NONE, this::datacenters);
+    routes
+        .at("/v1/coordinate/datacenters")
+        .on("GET", Guard.NONE, this::datacenters)
+        .describe(
+            "listServerCoordinates",
+            "List the WAN coordinates of all servers",
+            ApiType.DATACENTER_COORDINATES.list());
     routes
         .at("/v1/coordinate/nodes")
         .onBlockingGet(Guard.FILTERED, this::nodes)
+        .describe(
+            "listCoordinates", "List the coordinates of the nodes", ApiType.NODE_COORDINATE.list())
+        .takes(Parameter.SEGMENT)
         .with(Route.Trait.ERRORS_CARRY_META);
     routes
-        .at("/v1/coordinate/node/")
-        .onBlockingGet(Guard.byOperation("node:read"), this::node)
+        .at("/v1/coordinate/node/{node}")
+        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::node)
+        .describe("readCoordinate", "Read the coordinate of a node", ApiType.NODE_COORDINATE.list())
+        .takes(Parameter.SEGMENT)
+        .documentsPermission("node:read")
         .with(Route.Trait.ERRORS_CARRY_META);
-    routes.at("/v1/coordinate/update").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update);
+    routes
+        .at("/v1/coordinate/update")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+        .describe("updateCoordinate", "Write the coordinate of a node")
+        .documentsBody(ApiType.NODE_COORDINATE);
   }
 
   private void nodes(ApiRequest request) {
-    reading.answer(request, new CoordinateOperations.All(request.query().first("segment")), LIST);
+    reading.answer(
+        request, new CoordinateOperations.All(request.query().first(Parameter.SEGMENT)), LIST);
   }
 
   private void node(ApiRequest request) {
-    String segment = request.query().first("segment");
+    String segment = request.query().first(Parameter.SEGMENT);
     reading.answer(request, new CoordinateOperations.OfNode(request.restText(), segment), ONE_NODE);
   }
 

@@ -11,6 +11,8 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 
@@ -32,8 +34,15 @@ public final class DiagnosticsRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/debug/threads").on("GET", Guard.OPERATOR_READ, this::threads);
-    routes.at("/v1/agent/debug/recording").on("GET", Guard.OPERATOR_READ, this::record);
+    routes
+        .at("/v1/agent/debug/threads")
+        .on("GET", Guard.OPERATOR_READ, this::threads)
+        .describe("dumpThreads", "Read the stacks of the agent's threads", ApiType.TEXT);
+    routes
+        .at("/v1/agent/debug/recording")
+        .on("GET", Guard.OPERATOR_READ, this::record)
+        .describe("recordFlight", "Take a flight recording of the agent's JVM", ApiType.BYTES)
+        .takes(Parameter.SECONDS);
   }
 
   private void threads(ApiRequest request) {
@@ -46,7 +55,7 @@ public final class DiagnosticsRoutes {
     String text =
         request
             .query()
-            .value("seconds")
+            .value(Parameter.SECONDS)
             .orElseThrow(() -> ApiRequest.badRequest("Missing seconds"));
     int seconds = text.matches("[0-9]{1,3}") ? Integer.parseInt(text) : 0;
     if (seconds < 1 || seconds > MAX_SECONDS) {

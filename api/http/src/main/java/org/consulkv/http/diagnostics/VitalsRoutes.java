@@ -7,6 +7,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.vitals.Vitals;
 import org.consulkv.node.vitals.Vitals.ServerVitals;
 import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
@@ -102,14 +103,22 @@ public record VitalsRoutes(Vitals vitals) {
           .field("Error");
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/vitals").on("GET", Guard.AGENT_READ, this::agent);
+    routes
+        .at("/v1/agent/vitals")
+        .on("GET", Guard.AGENT_READ, this::agent)
+        .describe("examineAgent", "Examine the agent, for consul doctor", ApiType.OBJECT);
     routes
         .at("/v1/operator/vitals")
         .on("GET", Guard.OPERATOR_READ, this::servers)
+        .describe("examineServers", "Examine each server, for consul doctor", ApiType.OBJECT.list())
         .answeredBy(Route.Scope.AGENT);
     routes
         .at("/v1/internal/faults")
         .on("GET", Guard.NONE, this::faults)
+        .describe(
+            "listFaults",
+            "Name the faults that keep the agent from checking tokens",
+            ApiType.OBJECT)
         .answeredBy(Route.Scope.AGENT);
   }
 

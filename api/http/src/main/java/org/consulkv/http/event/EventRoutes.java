@@ -16,6 +16,8 @@ import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route.Scope;
 import org.consulkv.http.route.Route.Trait;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.server.engine.permission.Access;
@@ -52,13 +54,19 @@ public final class EventRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .at("/v1/event/fire/")
+        .at("/v1/event/fire/{name}")
         .on("PUT", Guard.on(Resource.EVENT, Access.WRITE), this::fire)
+        .describe("fireEvent", "Send an event to the agents", ApiType.USER_EVENT)
+        .takes(Parameter.NODE, Parameter.SERVICE, Parameter.TAG_EVENT)
+        .documentsBody(ApiType.BYTES)
         .with(Trait.UNKNOWN_TOKEN_IS_500)
         .answeredBy(Scope.DATACENTER);
     routes
         .at("/v1/event/list")
         .onBlockingGet(Guard.FILTERED, this::list)
+        .describe(
+            "listEvents", "List the last events that the agent received", ApiType.USER_EVENT.list())
+        .takes(Parameter.NAME)
         .answeredBy(Scope.DATACENTER);
   }
 
@@ -72,9 +80,9 @@ public final class EventRoutes {
         events.fire(
             name,
             Bytes.owning(request.rawBody()),
-            request.query().first("node"),
-            request.query().first("service"),
-            request.query().first("tag"));
+            request.query().first(Parameter.NODE),
+            request.query().first(Parameter.SERVICE),
+            request.query().first(Parameter.TAG_EVENT));
     request.follow(fired, event -> request.json(json -> EVENT.write(json, event)));
   }
 
@@ -82,8 +90,8 @@ public final class EventRoutes {
   /// blocking query waits while it is equal to the requested index.
   private void list(ApiRequest request) {
     ReadOptions options = ReadOptions.of(request);
-    String name = request.query().first("name");
-    String requested = request.query().first("index");
+    String name = request.query().first(Parameter.NAME);
+    String requested = request.query().first(Parameter.INDEX);
     long index = requested.isEmpty() ? 0 : GoNumberParser.unsigned("index", requested);
     List<UserEvent> list = events.list(name);
     if (index != 0 && UserEvents.index(list) == index) {

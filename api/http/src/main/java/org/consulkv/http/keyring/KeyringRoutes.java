@@ -12,6 +12,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
@@ -60,9 +62,20 @@ public final class KeyringRoutes {
     routes
         .at("/v1/operator/keyring")
         .on("GET", READ, this::list)
+        .describe("listGossipKeys", "List the gossip keys", ApiType.KEYRING.list())
+        .takes(Parameter.RELAY_FACTOR, Parameter.LOCAL_ONLY)
         .on("POST", WRITE, request -> change(request, KeyringAction.INSTALL))
+        .describe("installGossipKey", "Install a gossip key")
+        .takes(Parameter.RELAY_FACTOR)
+        .documentsBody(ApiType.GOSSIP_KEY)
         .on("PUT", WRITE, request -> change(request, KeyringAction.USE))
+        .describe("useGossipKey", "Encrypt with an installed gossip key")
+        .takes(Parameter.RELAY_FACTOR)
+        .documentsBody(ApiType.GOSSIP_KEY)
         .on("DELETE", WRITE, request -> change(request, KeyringAction.REMOVE))
+        .describe("removeGossipKey", "Remove a gossip key")
+        .takes(Parameter.RELAY_FACTOR)
+        .documentsBody(ApiType.GOSSIP_KEY)
         .answeredBy(Route.Scope.SERVER);
   }
 
@@ -103,7 +116,7 @@ public final class KeyringRoutes {
   }
 
   private static int relays(ApiRequest request) {
-    String text = request.query().first("relay-factor");
+    String text = request.query().first(Parameter.RELAY_FACTOR);
     if (text.isEmpty()) {
       return 0;
     }
@@ -121,7 +134,7 @@ public final class KeyringRoutes {
   }
 
   private static boolean isLocalOnly(ApiRequest request) {
-    String text = request.query().first("local-only");
+    String text = request.query().first(Parameter.LOCAL_ONLY);
     try {
       return !text.isEmpty() && GoNumberParser.bool("local-only", text);
     } catch (ApiException e) {

@@ -17,6 +17,7 @@ import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Denial;
@@ -30,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the checks of a key from the parameters or the JSON of a request. Errors have status 400.
 public final class BindingReader {
-  private static final List<String> TYPES = List.of("http", "tcp", "grpc", "check-ttl");
-  private static final List<String> PROBES = List.of("http", "tcp", "grpc");
-  private static final List<String> HTTP = List.of("http");
+  private static final List<Parameter> TYPES =
+      List.of(Parameter.HTTP, Parameter.TCP, Parameter.GRPC, Parameter.CHECK_TTL);
+  private static final List<Parameter> PROBES =
+      List.of(Parameter.HTTP, Parameter.TCP, Parameter.GRPC);
+  private static final List<Parameter> HTTP = List.of(Parameter.HTTP);
 
   private enum Kind {
     TEXT,
@@ -44,29 +47,26 @@ public final class BindingReader {
   /// A parameter that sets a field of the key's own check.
   ///
   /// @param types the parameters of which it needs one
-  private record Option(String name, String field, Kind kind, List<String> types) {}
+  private record Option(Parameter name, String field, Kind kind, List<Parameter> types) {}
 
   private static final List<Option> OPTIONS =
       List.of(
-          new Option("http", "HTTP", Kind.TEXT, TYPES),
-          new Option("tcp", "TCP", Kind.TEXT, TYPES),
-          new Option("grpc", "GRPC", Kind.TEXT, TYPES),
-          new Option("check-ttl", "TTL", Kind.DURATION, TYPES),
-          new Option("interval", "Interval", Kind.DURATION, PROBES),
-          new Option("timeout", "Timeout", Kind.DURATION, PROBES),
-          new Option("grace", "GracePeriod", Kind.DURATION, TYPES),
-          new Option("tls-skip-verify", "TLSSkipVerify", Kind.FLAG, List.of("http", "grpc")),
-          new Option("grpc-use-tls", "GRPCUseTLS", Kind.FLAG, List.of("grpc")),
-          new Option("expect-status", "ExpectStatus", Kind.NUMBERS, HTTP),
-          new Option("expect-body", "ExpectBody", Kind.TEXT, HTTP),
-          new Option("reject-body", "RejectBody", Kind.TEXT, HTTP));
-
-  /// The names of all parameters that belong to a binding.
-  static final List<String> PARAMETERS =
-      Stream.concat(
-              Stream.of("check", "delete-after", "no-checks", "probe-from"),
-              OPTIONS.stream().map(Option::name))
-          .toList();
+          new Option(Parameter.HTTP, "HTTP", Kind.TEXT, TYPES),
+          new Option(Parameter.TCP, "TCP", Kind.TEXT, TYPES),
+          new Option(Parameter.GRPC, "GRPC", Kind.TEXT, TYPES),
+          new Option(Parameter.CHECK_TTL, "TTL", Kind.DURATION, TYPES),
+          new Option(Parameter.INTERVAL, "Interval", Kind.DURATION, PROBES),
+          new Option(Parameter.TIMEOUT, "Timeout", Kind.DURATION, PROBES),
+          new Option(Parameter.GRACE, "GracePeriod", Kind.DURATION, TYPES),
+          new Option(
+              Parameter.TLS_SKIP_VERIFY,
+              "TLSSkipVerify",
+              Kind.FLAG,
+              List.of(Parameter.HTTP, Parameter.GRPC)),
+          new Option(Parameter.GRPC_USE_TLS, "GRPCUseTLS", Kind.FLAG, List.of(Parameter.GRPC)),
+          new Option(Parameter.EXPECT_STATUS, "ExpectStatus", Kind.NUMBERS, HTTP),
+          new Option(Parameter.EXPECT_BODY, "ExpectBody", Kind.TEXT, HTTP),
+          new Option(Parameter.REJECT_BODY, "RejectBody", Kind.TEXT, HTTP));
 
   private static final JsonMapping<CheckDefinition> INTERVAL =
       JsonMapping.of(CheckDefinition.class).field("Interval");
@@ -75,23 +75,23 @@ public final class BindingReader {
 
   private BindingReader() {}
 
-  /// Returns null if the request has none of the [#PARAMETERS].
+  /// Returns null if the request has none of the [KvParameters#BINDING].
   static @Nullable Binding fromParameters(ApiRequest request) {
     QueryString query = request.query();
-    if (query.isEmpty() || PARAMETERS.stream().noneMatch(query::has)) {
+    if (query.isEmpty() || Stream.of(KvParameters.BINDING).noneMatch(query::has)) {
       return null;
     }
-    if (query.has("no-checks")) {
-      KvParameters.refuseConflict(query, PARAMETERS.toArray(String[]::new));
-      return KvParameters.flag(query, "no-checks") ? Binding.NONE : null;
+    if (query.has(Parameter.NO_CHECKS)) {
+      KvParameters.refuseConflict(query, KvParameters.BINDING);
+      return KvParameters.flag(query, Parameter.NO_CHECKS) ? Binding.NONE : null;
     }
     List<CheckRef> checks = new ArrayList<>();
-    for (String text : query.all("check")) {
+    for (String text : query.all(Parameter.CHECK)) {
       int slash = text.indexOf('/');
       checks.add(named(request, text.substring(0, Math.max(slash, 0)), text.substring(slash + 1)));
     }
     Duration deleteAfter =
-        query.has("delete-after") ? duration(query, "delete-after") : Duration.ZERO;
+        query.has(Parameter.DELETE_AFTER) ? duration(query, Parameter.DELETE_AFTER) : Duration.ZERO;
     ObjectNode fields = ownFields(query);
     try {
       return binding(
@@ -99,7 +99,7 @@ public final class BindingReader {
           own(
               request,
               fields.isEmpty() ? null : JsonObject.of(fields),
-              query.has("probe-from") ? text(query, "probe-from") : ""),
+              query.has(Parameter.PROBE_FROM) ? text(query, Parameter.PROBE_FROM) : ""),
           deleteAfter);
     } catch (JsonDecodeException e) {
       throw ApiRequest.badRequest("Invalid check: " + e.getMessage());
@@ -153,7 +153,7 @@ public final class BindingReader {
     CheckDefinition definition = fields == null ? null : definition(fields);
     if (!probeFrom.isEmpty() && (definition == null || definition.type().equals("ttl"))) {
       throw ApiRequest.badRequest(
-          "Invalid probe-from: needs a check of the type " + Choices.list(PROBES));
+          "Invalid probe-from: needs a check of the type " + choices(PROBES));
     }
     if (definition == null) {
       return null;
@@ -206,16 +206,16 @@ public final class BindingReader {
   }
 
   private static ObjectNode ownFields(QueryString query) {
-    KvParameters.refuseConflict(query, TYPES.toArray(String[]::new));
+    KvParameters.refuseConflict(query, TYPES.toArray(Parameter[]::new));
     ObjectNode fields = JsonNodeFactory.instance.objectNode();
     for (Option option : OPTIONS) {
-      String name = option.name();
+      Parameter name = option.name();
       if (!query.has(name)) {
         continue;
       }
       if (option.types().stream().noneMatch(query::has)) {
         throw ApiRequest.badRequest(
-            "Invalid " + name + ": needs the parameter " + Choices.list(option.types()));
+            "Invalid " + name + ": needs the parameter " + choices(option.types()));
       }
       switch (option.kind()) {
         case TEXT -> fields.put(option.field(), text(query, name));
@@ -227,7 +227,11 @@ public final class BindingReader {
     return fields;
   }
 
-  private static String text(QueryString query, String name) {
+  private static String choices(List<Parameter> parameters) {
+    return Choices.list(parameters.stream().map(Parameter::key).toList());
+  }
+
+  private static String text(QueryString query, Parameter name) {
     String text = KvParameters.single(query, name);
     if (text.isEmpty()) {
       throw ApiRequest.badRequest("Invalid " + name + ": the value is missing");
@@ -235,15 +239,15 @@ public final class BindingReader {
     return text;
   }
 
-  private static Duration duration(QueryString query, String name) {
-    return KvParameters.ttl(name, KvParameters.single(query, name));
+  private static Duration duration(QueryString query, Parameter name) {
+    return KvParameters.ttl(name.key(), KvParameters.single(query, name));
   }
 
-  private static void addStatusCodes(QueryString query, String name, ArrayNode codes) {
+  private static void addStatusCodes(QueryString query, Parameter name, ArrayNode codes) {
     String text = KvParameters.single(query, name);
     for (String code : text.split(",", -1)) {
       if (!code.matches("[0-9]{3}")) {
-        throw KvParameters.invalid(name, text, "status codes such as 200,204");
+        throw KvParameters.invalid(name.key(), text, "status codes such as 200,204");
       }
       codes.add(Integer.parseInt(code));
     }

@@ -10,6 +10,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.filter.Filter;
@@ -30,11 +31,38 @@ public final class KvParameters {
 
   private KvParameters() {}
 
-  private static final List<String> LIST_OPTIONS =
-      List.of("limit", "cursor", "count", "depth", "filter", "at", "details");
+  /// The parameters that set the checks of a key.
+  static final Parameter[] BINDING = {
+    Parameter.CHECK,
+    Parameter.HTTP,
+    Parameter.TCP,
+    Parameter.GRPC,
+    Parameter.CHECK_TTL,
+    Parameter.INTERVAL,
+    Parameter.TIMEOUT,
+    Parameter.GRACE,
+    Parameter.TLS_SKIP_VERIFY,
+    Parameter.GRPC_USE_TLS,
+    Parameter.EXPECT_STATUS,
+    Parameter.EXPECT_BODY,
+    Parameter.REJECT_BODY,
+    Parameter.DELETE_AFTER,
+    Parameter.NO_CHECKS,
+    Parameter.PROBE_FROM
+  };
+
+  private static final List<Parameter> LIST_OPTIONS =
+      List.of(
+          Parameter.LIMIT_KEYS,
+          Parameter.CURSOR,
+          Parameter.COUNT,
+          Parameter.DEPTH,
+          Parameter.FILTER_KEYS,
+          Parameter.AT,
+          Parameter.DETAILS);
 
   static boolean hasListOptions(QueryString query) {
-    for (String name : LIST_OPTIONS) {
+    for (Parameter name : LIST_OPTIONS) {
       if (query.has(name)) {
         return true;
       }
@@ -44,62 +72,62 @@ public final class KvParameters {
 
   /// Reads `?passing`, which is true without a value. The history has no health.
   static boolean passing(QueryString query) {
-    if (!query.has("passing")) {
+    if (!query.has(Parameter.PASSING_KEY)) {
       return false;
     }
-    refuseConflict(query, "passing", "at");
-    return flag(query, "passing");
+    refuseConflict(query, Parameter.PASSING_KEY, Parameter.AT);
+    return flag(query, Parameter.PASSING_KEY);
   }
 
   /// Reads a parameter that is present. It is true without a value.
-  static boolean flag(QueryString query, String name) {
+  static boolean flag(QueryString query, Parameter name) {
     String text = single(query, name);
     try {
-      return text.isEmpty() || GoNumberParser.bool(name, text);
+      return text.isEmpty() || GoNumberParser.bool(name.key(), text);
     } catch (ApiException e) {
-      throw invalid(name, text, "true or false");
+      throw invalid(name.key(), text, "true or false");
     }
   }
 
   /// @param reports as [KvListOptions#reports]
   static KvListOptions listOptions(
       Key prefix, QueryString query, Optional<Bytes> separator, boolean reports, Clock clock) {
-    refuseConflict(query, "count", "limit");
-    refuseConflict(query, "details", "keys");
-    refuseConflict(query, "details", "at");
-    boolean keysOnly = query.has("keys");
-    String text = single(query, "cursor");
+    refuseConflict(query, Parameter.COUNT, Parameter.LIMIT_KEYS);
+    refuseConflict(query, Parameter.DETAILS, Parameter.KEYS);
+    refuseConflict(query, Parameter.DETAILS, Parameter.AT);
+    boolean keysOnly = query.has(Parameter.KEYS);
+    String text = single(query, Parameter.CURSOR);
     ListCursor cursor =
         text.isEmpty()
             ? null
             : ListCursor.parse(text, prefix)
                 .orElseThrow(
                     () -> invalid("cursor", text, "the X-Consul-Next-Cursor of the same list"));
-    if (cursor != null && (cursor.index() != 0) != query.has("at")) {
+    if (cursor != null && (cursor.index() != 0) != query.has(Parameter.AT)) {
       throw ApiRequest.badRequest("Invalid cursor: use at for all pages or for none");
     }
-    Filter<FilteredEntry> filter = FilteredEntry.parse(single(query, "filter"));
-    if (query.has("at") && FilteredEntry.usesHealth(filter)) {
+    Filter<FilteredEntry> filter = FilteredEntry.parse(single(query, Parameter.FILTER_KEYS));
+    if (query.has(Parameter.AT) && FilteredEntry.usesHealth(filter)) {
       throw ApiRequest.badRequest("Invalid filter: the history has no health; remove Health or at");
     }
     return new KvListOptions(
         prefix,
         keysOnly,
-        query.has("count"),
-        query.has("details"),
+        query.has(Parameter.COUNT),
+        query.has(Parameter.DETAILS),
         reports,
         passing(query),
-        positive(query, "limit", Integer.MAX_VALUE),
-        positive(query, "depth", keysOnly && separator.isPresent() ? 1 : 0),
+        positive(query, Parameter.LIMIT_KEYS, Integer.MAX_VALUE),
+        positive(query, Parameter.DEPTH, keysOnly && separator.isPresent() ? 1 : 0),
         separator.orElse(Bytes.utf8("/")),
         filter,
         cursor,
-        query.has("at") ? point(query, clock) : null);
+        query.has(Parameter.AT) ? point(query, clock) : null);
   }
 
-  static void refuseConflict(QueryString query, String... exclusive) {
+  static void refuseConflict(QueryString query, Parameter... exclusive) {
     int found = 0;
-    for (String name : exclusive) {
+    for (Parameter name : exclusive) {
       found += query.has(name) ? 1 : 0;
     }
     if (found > 1) {
@@ -109,7 +137,7 @@ public final class KvParameters {
 
   /// Reads `?ttl`; zero if it is missing.
   static Duration ttl(QueryString query) {
-    return query.has("ttl") ? ttl("ttl", single(query, "ttl")) : Duration.ZERO;
+    return query.has(Parameter.TTL) ? ttl("ttl", single(query, Parameter.TTL)) : Duration.ZERO;
   }
 
   /// @param name of the parameter or field
@@ -128,7 +156,7 @@ public final class KvParameters {
 
   /// Reads `?at`. An age counts back from now, so the point is fixed while a query blocks.
   static HistoryPoint point(QueryString query, Clock clock) {
-    String text = single(query, "at");
+    String text = single(query, Parameter.AT);
     if (text.equals("now")) {
       return HistoryPoint.NOW;
     }
@@ -155,20 +183,20 @@ public final class KvParameters {
     }
   }
 
-  static int positive(QueryString query, String name, int ifMissing) {
+  static int positive(QueryString query, Parameter name, int ifMissing) {
     if (!query.has(name)) {
       return ifMissing;
     }
     String text = single(query, name);
     long number = GoNumberParser.isUnsigned(text) ? Long.parseUnsignedLong(text) : 0;
     if (number < 1 || number > Integer.MAX_VALUE) {
-      throw invalid(name, text, "a number from 1 to " + Integer.MAX_VALUE);
+      throw invalid(name.key(), text, "a number from 1 to " + Integer.MAX_VALUE);
     }
     return (int) number;
   }
 
   /// The value of a parameter that must not be repeated; empty if it is missing.
-  static String single(QueryString query, String name) {
+  static String single(QueryString query, Parameter name) {
     if (query.all(name).size() > 1) {
       throw ApiRequest.badRequest("Invalid " + name + ": given more than once");
     }

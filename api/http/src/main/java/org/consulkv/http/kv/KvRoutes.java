@@ -13,6 +13,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.operation.Action;
@@ -36,19 +38,18 @@ import org.consulkv.state.kv.KvOutcome;
 /// `/v1/kv/:key`, and the extensions `/v1/kv-renew`, `/v1/kv-history`, `/v1/kv-rollback` and
 /// `/v1/kv-purge`.
 public final class KvRoutes {
-  private static final Guard READ = Guard.byOperation("key:read");
-  private static final Guard WRITE = Guard.byOperation("key:write");
-
   /// Denies a request before its required parameter is checked.
   private static final Guard ROLLBACK =
       Guard.of(
           "key:write",
-          request -> KvPermissions.write(new Key(request.rest()), request.query().has("recurse")));
+          request ->
+              KvPermissions.write(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
 
   private static final Guard PREVIEW =
       Guard.of(
           "key:read",
-          request -> KvPermissions.read(new Key(request.rest()), request.query().has("recurse")));
+          request ->
+              KvPermissions.read(new Key(request.rest()), request.query().has(Parameter.RECURSE)));
 
   /// Denies a request before its body is parsed. The operation authorizes the checks.
   private static final Guard BIND =
@@ -70,25 +71,122 @@ public final class KvRoutes {
     new KvSyncRoutes(maxValueBytes).addTo(routes);
     List.of(
             routes
-                .preferred("/v1/kv/")
-                .onBlockingGet(READ, this::get)
-                .on("PUT", WRITE, KvRoutes::put, maxValueBytes)
-                .on("DELETE", WRITE, KvRoutes::delete),
+                .preferred("/v1/kv/{key}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
+                .describe(
+                    "readKey",
+                    "Read a key, or the keys below a prefix",
+                    ApiType.KV_ENTRY.list().or(ApiType.STRING.list(), ApiType.KV_COUNT),
+                    ApiType.TEXT)
+                .takes(
+                    Parameter.RECURSE,
+                    Parameter.KEYS,
+                    Parameter.RAW,
+                    Parameter.SEPARATOR,
+                    Parameter.SEPERATOR,
+                    Parameter.DETAILS,
+                    Parameter.AT,
+                    Parameter.LIMIT_KEYS,
+                    Parameter.CURSOR,
+                    Parameter.COUNT,
+                    Parameter.DEPTH,
+                    Parameter.FILTER_KEYS,
+                    Parameter.PASSING_KEY)
+                .documentsHeader("X-Consul-Next-Cursor")
+                .documentsPermission("key:read")
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::put, maxValueBytes)
+                .describe("writeKey", "Write a key", ApiType.BOOL)
+                .takes(
+                    Parameter.FLAGS,
+                    Parameter.CAS,
+                    Parameter.ACQUIRE,
+                    Parameter.RELEASE,
+                    Parameter.TTL,
+                    Parameter.DETAILS)
+                .takes(KvParameters.BINDING)
+                .documentsBody(ApiType.BYTES)
+                .documentsHeader("X-Consul-Fence")
+                .documentsPermission("key:write")
+                .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::delete)
+                .describe("deleteKey", "Delete a key, or the keys below a prefix", ApiType.BOOL)
+                .takes(Parameter.RECURSE, Parameter.CAS)
+                .documentsPermission("key:write"),
             routes
-                .at("/v1/kv-health/")
-                .onBlockingGet(READ, this::health)
+                .at("/v1/kv-health/{key}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::health)
+                .describe(
+                    "readKeyHealth",
+                    "Read the health of a key, or of the keys below a prefix",
+                    ApiType.KEY_HEALTH.list().or(ApiType.KV_COUNT))
+                .takes(
+                    Parameter.RECURSE,
+                    Parameter.PASSING_KEY,
+                    Parameter.FILTER,
+                    Parameter.LIMIT,
+                    Parameter.CURSOR,
+                    Parameter.COUNT,
+                    Parameter.DEPTH,
+                    Parameter.SEPARATOR_HEALTH,
+                    Parameter.SEPERATOR_HEALTH)
+                .documentsHeader("X-Consul-Next-Cursor")
+                .documentsPermission("key:read")
                 .on("PUT", BIND, KvRoutes::bind)
-                .on("DELETE", WRITE, KvRoutes::unbind),
-            routes.at("/v1/kv-heartbeat/").on("PUT", WRITE, KvRoutes::heartbeat),
-            routes.at("/v1/kv-renew/").on("PUT", WRITE, KvRoutes::renew),
-            routes.at("/v1/kv-history/").onBlockingGet(READ, this::history),
+                .describe(
+                    "bindKey",
+                    "Replace the checks of a key with those in the body, or else in the parameters",
+                    ApiType.BOOL)
+                .takes(KvParameters.BINDING)
+                .documentsBody(ApiType.KV_BINDING)
+                .on("DELETE", Guard.LEFT_TO_OPERATION, KvRoutes::unbind)
+                .describe("unbindKey", "Remove the checks of a key", ApiType.BOOL)
+                .documentsPermission("key:write"),
             routes
-                .at("/v1/kv-rollback/")
+                .at("/v1/kv-heartbeat/{key}")
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::heartbeat)
+                .describe(
+                    "sendKeyHeartbeat",
+                    "Set the status of a key's TTL check, and restart its TTL",
+                    ApiType.BOOL)
+                .takes(Parameter.STATUS, Parameter.NOTE)
+                .documentsPermission("key:write"),
+            routes
+                .at("/v1/kv-renew/{key}")
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::renew)
+                .describe("renewKey", "Restart the time to live of a key", ApiType.BOOL)
+                .takes(Parameter.TTL)
+                .documentsPermission("key:write"),
+            routes
+                .at("/v1/kv-history/{key}")
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::history)
+                .describe(
+                    "listKeyVersions",
+                    "List the versions of a key, or the changes below a prefix",
+                    ApiType.KV_VERSION.list())
+                .takes(Parameter.LIMIT, Parameter.RECURSE)
+                .documentsPermission("key:read"),
+            routes
+                .at("/v1/kv-rollback/{key}")
                 .on("GET", PREVIEW, this::preview)
-                .on("PUT", ROLLBACK, this::rollback),
+                .describe(
+                    "previewRollback",
+                    "Show what a rollback would change",
+                    ApiType.KV_ROLLBACK_PREVIEW)
+                .takes(
+                    Parameter.STALE, Parameter.CONSISTENT, Parameter.AT_ROLLBACK, Parameter.RECURSE)
+                .on("PUT", ROLLBACK, this::rollback)
+                .describe(
+                    "rollBackKey",
+                    "Restore a key or a prefix from the history",
+                    ApiType.KV_ROLLBACK)
+                .takes(Parameter.AT_ROLLBACK, Parameter.RECURSE, Parameter.CAS_ROLLBACK),
             routes
-                .at("/v1/kv-purge/")
-                .on("PUT", Guard.byOperation("key:write and operator:write"), KvRoutes::purge))
+                .at("/v1/kv-purge/{key}")
+                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::purge)
+                .describe(
+                    "purgeKey",
+                    "Remove the former values of a key from the history and from streams",
+                    ApiType.BOOL)
+                .documentsPermission("key:write", "operator:write"))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
 
@@ -100,10 +198,10 @@ public final class KvRoutes {
       reading.answer(request, options, new KvReads.Get(key), KvFormats.ENTRY);
     } else if (ChangeFeeds.isPoll(request)) {
       changes.answer(request, options, KvParameters.passing(query));
-    } else if (query.has("keys") || query.has("recurse")) {
+    } else if (query.has(Parameter.KEYS) || query.has(Parameter.RECURSE)) {
       list(request, options, key);
-    } else if (query.has("details")) {
-      KvParameters.refuseConflict(query, "details", "raw", "at");
+    } else if (query.has(Parameter.DETAILS)) {
+      KvParameters.refuseConflict(query, Parameter.DETAILS, Parameter.RAW, Parameter.AT);
       reading.answer(
           request,
           options,
@@ -114,15 +212,15 @@ public final class KvRoutes {
           request,
           options,
           new KvReads.GetPassing(key),
-          query.has("raw") ? KvFormats.RAW : KvFormats.ENTRY);
+          query.has(Parameter.RAW) ? KvFormats.RAW : KvFormats.ENTRY);
     } else {
       reading.answer(
           request,
           options,
-          query.has("at")
+          query.has(Parameter.AT)
               ? new KvReads.GetPast(key, KvParameters.point(query, clock))
               : new KvReads.Get(key),
-          query.has("raw") ? KvFormats.RAW : KvFormats.ENTRY);
+          query.has(Parameter.RAW) ? KvFormats.RAW : KvFormats.ENTRY);
     }
   }
 
@@ -133,7 +231,7 @@ public final class KvRoutes {
       var page =
           new KvListPage(KvParameters.listOptions(prefix, query, separator(query), false, clock));
       reading.answer(request, options, page, new KvFormats.Page(hasPrefix));
-    } else if (query.has("keys")) {
+    } else if (query.has(Parameter.KEYS)) {
       var keys = new KvReads.Keys(prefix, separator(query));
       reading.answer(request, options, keys, hasPrefix ? KvFormats.KEYS : KvFormats.ALL_KEYS);
     } else {
@@ -146,7 +244,7 @@ public final class KvRoutes {
     Key key = new Key(request.rest());
     refuseUnsupported(query, "at", "keys", "raw");
     Read<KvPage> read;
-    if (query.has("recurse")) {
+    if (query.has(Parameter.RECURSE)) {
       read = new KvListPage(KvParameters.listOptions(key, query, separator(query), true, clock));
     } else {
       refuseUnsupported(query, "filter", "limit", "cursor", "count", "depth");
@@ -157,9 +255,9 @@ public final class KvRoutes {
 
   /// Reads `?separator`. Old clients send the misspelled `?seperator`.
   private static Optional<Bytes> separator(QueryString query) {
-    String separator = query.first("separator");
+    String separator = query.first(Parameter.SEPARATOR);
     if (separator.isEmpty()) {
-      separator = query.first("seperator");
+      separator = query.first(Parameter.SEPERATOR);
     }
     return separator.isEmpty() ? Optional.empty() : Optional.of(Bytes.utf8(separator));
   }
@@ -176,23 +274,24 @@ public final class KvRoutes {
     QueryString query = request.query();
     checkReadParameters(request);
     Key key = required(request);
-    KvParameters.refuseConflict(query, "cas", "acquire", "release");
+    KvParameters.refuseConflict(query, Parameter.CAS, Parameter.ACQUIRE, Parameter.RELEASE);
     long flags =
-        query.value("flags").map(text -> GoNumberParser.unsigned("flags", text)).orElse(0L);
-    Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
+        query.value(Parameter.FLAGS).map(text -> GoNumberParser.unsigned("flags", text)).orElse(0L);
+    Optional<Long> cas =
+        query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
     Duration ttl = KvParameters.ttl(query);
     Bytes value = Bytes.owning(request.rawBody("kv_max_value_size"));
     KvCommand.ValueWrite write;
     if (cas.isPresent()) {
       write = new KvCommand.CompareAndSet(key, value, flags, cas.get());
-    } else if (query.has("acquire")) {
-      write = new KvCommand.Lock(key, value, flags, query.first("acquire"));
-    } else if (query.has("release")) {
-      write = new KvCommand.Unlock(key, value, flags, query.first("release"));
+    } else if (query.has(Parameter.ACQUIRE)) {
+      write = new KvCommand.Lock(key, value, flags, query.first(Parameter.ACQUIRE));
+    } else if (query.has(Parameter.RELEASE)) {
+      write = new KvCommand.Unlock(key, value, flags, query.first(Parameter.RELEASE));
     } else {
       write = new KvCommand.Set(key, value, flags);
     }
-    boolean reportsFence = !ttl.isZero() || query.has("details");
+    boolean reportsFence = !ttl.isZero() || query.has(Parameter.DETAILS);
     var put =
         new KvWrites.Put(
             request.capabilities().lockDelays(),
@@ -232,20 +331,22 @@ public final class KvRoutes {
   }
 
   static void refuseBinding(QueryString query) {
-    refuseUnsupported(query, BindingReader.PARAMETERS.toArray(String[]::new));
+    for (Parameter parameter : KvParameters.BINDING) {
+      refuseUnsupported(query, parameter.key());
+    }
   }
 
   private static void heartbeat(ApiRequest request) {
     QueryString query = request.query();
     refuseBinding(query);
     refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
-    String status = query.value("status").orElse("passing");
+    String status = query.value(Parameter.STATUS).orElse("passing");
     request.run(
         new KeyCheckOperations.Heartbeat(
             request.capabilities().keyChecks(),
             new Key(request.rest()),
             status,
-            query.first("note")),
+            query.first(Parameter.NOTE)),
         _ -> request.json(json -> json.writeBoolean(true)));
   }
 
@@ -257,9 +358,9 @@ public final class KvRoutes {
 
   private void history(ApiRequest request) {
     refuseUnsupported(request.query(), "at", "filter", "depth", "cursor", "count", "passing");
-    int limit = KvParameters.positive(request.query(), "limit", Integer.MAX_VALUE);
+    int limit = KvParameters.positive(request.query(), Parameter.LIMIT, Integer.MAX_VALUE);
     Key key = new Key(request.rest());
-    if (request.query().has("recurse")) {
+    if (request.query().has(Parameter.RECURSE)) {
       reading.answer(request, new PrefixHistory(key, limit), KvFormats.KEY_VERSIONS);
     } else {
       reading.answer(request, new KvReads.Versions(key, limit), KvFormats.VERSIONS);
@@ -268,7 +369,7 @@ public final class KvRoutes {
 
   /// Returns the key or prefix of a rollback, and refuses parameters that seem to narrow it.
   private static Key rollbackScope(ApiRequest request) {
-    Key key = request.query().has("recurse") ? new Key(request.rest()) : required(request);
+    Key key = request.query().has(Parameter.RECURSE) ? new Key(request.rest()) : required(request);
     refuseUnsupported(request.query(), "filter", "depth", "limit", "cursor", "count", "passing");
     refuseBinding(request.query());
     return key;
@@ -278,19 +379,21 @@ public final class KvRoutes {
     QueryString query = request.query();
     Key key = rollbackScope(request);
     refuseUnsupported(query, "cas", "index");
-    var preview = new RollbackPreview(key, query.has("recurse"), KvParameters.point(query, clock));
+    var preview =
+        new RollbackPreview(key, query.has(Parameter.RECURSE), KvParameters.point(query, clock));
     reading.answer(request, preview, KvFormats.PREVIEW);
   }
 
   private void rollback(ApiRequest request) {
     QueryString query = request.query();
     Key key = rollbackScope(request);
-    if (query.has("cas") && !query.first("cas").matches("[1-9][0-9]{0,17}")) {
+    if (query.has(Parameter.CAS) && !query.first(Parameter.CAS).matches("[1-9][0-9]{0,17}")) {
       throw ApiRequest.badRequest("cas must be the Index of a preview of the rollback");
     }
-    long cas = query.value("cas").map(Long::parseLong).orElse(0L);
+    long cas = query.value(Parameter.CAS).map(Long::parseLong).orElse(0L);
     request.run(
-        new KvWrites.Rollback(key, query.has("recurse"), KvParameters.point(query, clock), cas),
+        new KvWrites.Rollback(
+            key, query.has(Parameter.RECURSE), KvParameters.point(query, clock), cas),
         restored ->
             request.json(json -> {
               json.writeStartObject();
@@ -318,14 +421,15 @@ public final class KvRoutes {
     QueryString query = request.query();
     checkReadParameters(request);
     Key key = new Key(request.rest());
-    KvParameters.refuseConflict(query, "recurse", "cas");
+    KvParameters.refuseConflict(query, Parameter.RECURSE, Parameter.CAS);
     refuseUnsupported(query, "filter", "depth", "limit", "cursor", "count", "at", "passing");
-    Optional<Long> cas = query.value("cas").map(text -> GoNumberParser.unsigned("cas", text));
+    Optional<Long> cas =
+        query.value(Parameter.CAS).map(text -> GoNumberParser.unsigned("cas", text));
     answer(
         request,
         cas.isPresent()
             ? new KvWrites.DeleteCas(key, cas.get())
-            : new KvWrites.Delete(key, query.has("recurse")));
+            : new KvWrites.Delete(key, query.has(Parameter.RECURSE)));
   }
 
   /// Checks the parameters of reads. Writes do not use them, but refuse malformed ones as Consul

@@ -6,6 +6,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.keyvalue.kv.KvSync;
 import org.consulkv.state.kv.Key;
@@ -20,15 +22,18 @@ record KvSyncRoutes(long maxValueBytes) {
 
   void addTo(Routes routes) {
     routes
-        .at("/v1/kv-sync/")
+        .at("/v1/kv-sync/{key}")
         .on("PUT", Guard.of("key:write", _ -> KvSync.ANY_KEY), this::sync)
+        .describe("syncKeys", "Write and delete keys below a prefix atomically", ApiType.KV_SYNCED)
+        .takes(Parameter.CAS_SYNC, Parameter.MESSAGE)
+        .documentsBody(ApiType.KV_SYNC)
         .with(Route.Trait.STREAMS_BODY, Route.Trait.REFUSES_NAMESPACES);
   }
 
   private static OptionalLong cas(QueryString query) {
     try {
-      return query.has("cas")
-          ? OptionalLong.of(Long.parseUnsignedLong(query.first("cas")))
+      return query.has(Parameter.CAS_SYNC)
+          ? OptionalLong.of(Long.parseUnsignedLong(query.first(Parameter.CAS_SYNC)))
           : OptionalLong.empty();
     } catch (NumberFormatException _) {
       throw ApiRequest.badRequest("cas must be the X-Consul-Index of a list of the prefix");
@@ -46,7 +51,7 @@ record KvSyncRoutes(long maxValueBytes) {
             request.capabilities().syncs(),
             new Key(request.rest()),
             cas,
-            query.first("message"),
+            query.first(Parameter.MESSAGE),
             request.exchange().bodyStream(),
             maxValueBytes),
         SYNCED);

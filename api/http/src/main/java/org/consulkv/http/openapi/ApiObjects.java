@@ -1,5 +1,13 @@
 package org.consulkv.http.openapi;
 
+import static org.consulkv.http.schema.ApiType.BASE64;
+import static org.consulkv.http.schema.ApiType.BOOL;
+import static org.consulkv.http.schema.ApiType.INT;
+import static org.consulkv.http.schema.ApiType.OBJECT;
+import static org.consulkv.http.schema.ApiType.STRING;
+import static org.consulkv.http.schema.ApiType.UINT64;
+
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +20,8 @@ import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.query.QueryRoutes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Schema;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
@@ -33,104 +43,254 @@ import org.consulkv.server.mesh.intention.IntentionJson;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.login.LoginOperations;
 import org.consulkv.server.security.replication.ReplicationStatus;
+import org.jspecify.annotations.Nullable;
 
-/// Names the JSON mappings whose schemas the OpenAPI document contains. `types.txt` and the tables
-/// of operations refer to them by these names. A nested mapping without a name is described in
-/// place.
+/// Defines the JSON objects that [ApiType] names: by their mappings or, if they have none, by their
+/// fields. A nested mapping without a name is described in place.
 final class ApiObjects {
-  private final Map<String, List<JsonMapping<?>>> mappings = new LinkedHashMap<>();
+  private ApiObjects() {}
 
-  private ApiObjects() {
-    // Keys and sessions
-    add("KvEntry", KvMappings.DETAILED);
-    add("KvVersion", KvMappings.VERSION, KvMappings.KEY_VERSION);
-    add("KeyHealth", KeyHealthJson.KEY_REPORT);
-    add("KeyCheck", KeyHealthJson.CHECK);
-    add("Session", SessionJson.SESSION, SessionJson.REQUEST);
+  /// An object has the fields of all three components, and every field may be absent.
+  ///
+  /// @param mappings variants of the object, such as a response and a request
+  record Definition(
+      List<JsonMapping<?>> mappings, List<ApiType> included, Map<String, Schema> fields) {
+    private Definition with(Schema type, String... names) {
+      for (String name : names) {
+        fields.put(name, type);
+      }
+      return this;
+    }
 
-    // Catalog
-    add("Node", CatalogJson.NODE);
-    add("FlatNode", CatalogJson.FLAT_NODE);
-    add("Service", CatalogJson.SERVICE, ServiceJson.LOCAL_SERVICE);
-    add("ServiceSettings", ServiceDefinitionReader.SERVICE);
-    add("ServiceAddress", CatalogJson.ADDRESS);
-    add("Weights", CatalogJson.WEIGHTS);
-    add("NamedPort", CatalogJson.NAMED_PORT);
-    add("Locality", CatalogJson.LOCALITY);
-    add("Proxy", ProxyJson.PROXY);
-    add("Upstream", ProxyJson.UPSTREAM);
-    add("Check", CatalogJson.CHECK, HealthDetails.DetailedCheck.JSON);
-    add("CheckDefinition", CheckJson.DEFINITION);
-    add("Instance", InstanceJson.HEALTH);
-    add("CatalogInstance", InstanceJson.FLAT);
-    add("NodeWithServices", InstanceJson.NODE_SERVICES);
-
-    // Agent
-    add("AgentSelf", AgentJson.SELF);
-    add("Member", AgentJson.MEMBER);
-    add("Usage", Usage.JSON);
-    add("Metrics", AgentJson.METRICS);
-
-    // Gateways and coordinates
-    add("GatewayService", GatewayJson.SERVICE);
-    add("Coordinate", CoordinateJson.COORDINATE);
-    add("NodeCoordinate", CoordinateJson.NODE);
-    add("DatacenterCoordinates", CoordinateRoutes.DATACENTER);
-
-    // Prepared queries
-    add("PreparedQuery", QueryJson.QUERY);
-    add("QueryTemplate", QueryJson.TEMPLATE);
-    add("ServiceQuery", QueryJson.SERVICE);
-    add("QueryFailover", QueryJson.FAILOVER);
-    add("QueryResult", QueryRoutes.EXECUTION);
-    add("QueryExplanation", QueryRoutes.EXPLANATION);
-
-    // Access control
-    add("Link", AclJson.LINK);
-    add("ServiceIdentity", AclJson.SERVICE_IDENTITY);
-    add("NodeIdentity", AclJson.NODE_IDENTITY);
-    add("TemplatedPolicy", AclJson.TEMPLATED_POLICY);
-    add("Named", AclJson.VARIABLES);
-    add("Token", AclJson.BOOTSTRAP_TOKEN, AclJson.EXPANDED_TOKEN, AclJson.NEW_TOKEN);
-    add("Policy", AclJson.POLICY);
-    add("Role", AclJson.ROLE);
-    add("AuthMethod", AclJson.AUTH_METHOD);
-    add("BindingRule", AclJson.BINDING_RULE);
-    add("PolicyTemplate", AclJson.POLICY_TEMPLATE);
-    add("Bootstrap", AclJson.BOOTSTRAP);
-    add("Login", LoginOperations.Credentials.JSON);
-    add("OidcRequest", LoginOperations.OidcStart.JSON);
-    add("OidcCallback", LoginOperations.OidcCallback.JSON);
-    add("PermissionCheck", AclJson.PERMISSION_CHECK);
-    add("Replication", ReplicationStatus.JSON);
-
-    // Operator
-    add("RaftConfiguration", RaftConfiguration.JSON);
-    add("RaftServer", RaftConfiguration.Server.JSON);
-    add("AutopilotConfiguration", AutopilotJson.CONFIG);
-    add("ServerCondition", ConditionReport.JSON);
-    add("ClusterHealth", AutopilotJson.HEALTH);
-    add("ServerHealth", AutopilotJson.SERVER_HEALTH);
-    add("AutopilotState", AutopilotJson.STATE);
-    add("Keyring", KeyringRoutes.REPORT);
-    add("GossipKey", KeyringRoutes.KEY);
-
-    // Service mesh and events
-    add("Intention", IntentionJson.INTENTION);
-    add("ConnectionDecision", Decision.JSON);
-    add("Roots", CaJson.ROOTS);
-    add("Root", CaJson.ROOT);
-    add("Leaf", LeafRoutes.LEAF);
-    add("CaConfiguration", CaJson.CONFIGURATION);
-    add("UserEvent", EventRoutes.EVENT);
+    private Definition include(ApiType other) {
+      included.add(other);
+      return this;
+    }
   }
 
-  static Map<String, List<JsonMapping<?>>> byName() {
-    return new ApiObjects().mappings;
+  /// Returns null for a type that is not a named object.
+  static @Nullable Definition define(ApiType type) {
+    return switch (type) {
+      case ANY, OBJECT, STRING, BOOL, FLAG, INT, UINT64, NUMBER, BASE64, TEXT, BYTES -> null;
+
+      // Keys and sessions
+      case KV_ENTRY -> mapped(KvMappings.DETAILED);
+      case KV_VERSION -> mapped(KvMappings.VERSION, KvMappings.KEY_VERSION);
+      case KEY_HEALTH -> mapped(KeyHealthJson.KEY_REPORT);
+      case KEY_CHECK -> mapped(KeyHealthJson.CHECK);
+      case SESSION -> mapped(SessionJson.SESSION, SessionJson.REQUEST);
+
+      // Catalog
+      case NODE -> mapped(CatalogJson.NODE);
+      case FLAT_NODE -> mapped(CatalogJson.FLAT_NODE);
+      case SERVICE -> mapped(CatalogJson.SERVICE, ServiceJson.LOCAL_SERVICE);
+      case SERVICE_SETTINGS -> mapped(ServiceDefinitionReader.SERVICE);
+      case SERVICE_ADDRESS -> mapped(CatalogJson.ADDRESS);
+      case WEIGHTS -> mapped(CatalogJson.WEIGHTS);
+      case NAMED_PORT -> mapped(CatalogJson.NAMED_PORT);
+      case LOCALITY -> mapped(CatalogJson.LOCALITY);
+      case PROXY -> mapped(ProxyJson.PROXY);
+      case UPSTREAM -> mapped(ProxyJson.UPSTREAM);
+      case CHECK -> mapped(CatalogJson.CHECK, HealthDetails.DetailedCheck.JSON);
+      case CHECK_DEFINITION -> mapped(CheckJson.DEFINITION);
+      case INSTANCE -> mapped(InstanceJson.HEALTH);
+      case CATALOG_INSTANCE -> mapped(InstanceJson.FLAT);
+      case NODE_WITH_SERVICES -> mapped(InstanceJson.NODE_SERVICES);
+
+      // Agent
+      case AGENT_SELF -> mapped(AgentJson.SELF);
+      case MEMBER -> mapped(AgentJson.MEMBER);
+      case USAGE -> mapped(Usage.JSON);
+      case METRICS -> mapped(AgentJson.METRICS);
+
+      // Gateways and coordinates
+      case GATEWAY_SERVICE -> mapped(GatewayJson.SERVICE);
+      case COORDINATE -> mapped(CoordinateJson.COORDINATE);
+      case NODE_COORDINATE -> mapped(CoordinateJson.NODE);
+      case DATACENTER_COORDINATES -> mapped(CoordinateRoutes.DATACENTER);
+
+      // Prepared queries
+      case PREPARED_QUERY -> mapped(QueryJson.QUERY);
+      case QUERY_TEMPLATE -> mapped(QueryJson.TEMPLATE);
+      case SERVICE_QUERY -> mapped(QueryJson.SERVICE);
+      case QUERY_FAILOVER -> mapped(QueryJson.FAILOVER);
+      case QUERY_RESULT -> mapped(QueryRoutes.EXECUTION);
+      case QUERY_EXPLANATION -> mapped(QueryRoutes.EXPLANATION);
+
+      // Access control
+      case LINK -> mapped(AclJson.LINK);
+      case SERVICE_IDENTITY -> mapped(AclJson.SERVICE_IDENTITY);
+      case NODE_IDENTITY -> mapped(AclJson.NODE_IDENTITY);
+      case TEMPLATED_POLICY -> mapped(AclJson.TEMPLATED_POLICY);
+      case NAMED -> mapped(AclJson.VARIABLES);
+      case TOKEN -> mapped(AclJson.BOOTSTRAP_TOKEN, AclJson.EXPANDED_TOKEN, AclJson.NEW_TOKEN);
+      case POLICY -> mapped(AclJson.POLICY);
+      case ROLE -> mapped(AclJson.ROLE);
+      case AUTH_METHOD -> mapped(AclJson.AUTH_METHOD);
+      case BINDING_RULE -> mapped(AclJson.BINDING_RULE);
+      case POLICY_TEMPLATE -> mapped(AclJson.POLICY_TEMPLATE);
+      case BOOTSTRAP -> mapped(AclJson.BOOTSTRAP);
+      case LOGIN -> mapped(LoginOperations.Credentials.JSON);
+      case OIDC_REQUEST -> mapped(LoginOperations.OidcStart.JSON);
+      case OIDC_CALLBACK -> mapped(LoginOperations.OidcCallback.JSON);
+      case PERMISSION_CHECK -> mapped(AclJson.PERMISSION_CHECK);
+      case REPLICATION -> mapped(ReplicationStatus.JSON);
+
+      // Operator
+      case RAFT_CONFIGURATION -> mapped(RaftConfiguration.JSON);
+      case RAFT_SERVER -> mapped(RaftConfiguration.Server.JSON);
+      case AUTOPILOT_CONFIGURATION -> mapped(AutopilotJson.CONFIG);
+      case SERVER_CONDITION -> mapped(ConditionReport.JSON);
+      case CLUSTER_HEALTH -> mapped(AutopilotJson.HEALTH);
+      case SERVER_HEALTH -> mapped(AutopilotJson.SERVER_HEALTH);
+      case AUTOPILOT_STATE -> mapped(AutopilotJson.STATE);
+      case KEYRING -> mapped(KeyringRoutes.REPORT);
+      case GOSSIP_KEY -> mapped(KeyringRoutes.KEY);
+
+      // Service mesh and events
+      case INTENTION -> mapped(IntentionJson.INTENTION);
+      case CONNECTION_DECISION -> mapped(Decision.JSON);
+      case ROOTS -> mapped(CaJson.ROOTS);
+      case ROOT -> mapped(CaJson.ROOT);
+      case LEAF -> mapped(LeafRoutes.LEAF);
+      case CA_CONFIGURATION -> mapped(CaJson.CONFIGURATION);
+      case USER_EVENT -> mapped(EventRoutes.EVENT);
+
+      // Objects without a mapping
+      case INDEXES -> fields(INT, "CreateIndex", "ModifyIndex");
+      case CREATED -> fields(STRING, "ID");
+      case QUERY_META ->
+          fields(INT, "Index", "LastContact", "Backend")
+              .with(BOOL, "KnownLeader", "NotModified")
+              .with(STRING, "ConsistencyLevel");
+      case DATACENTER_USAGE -> fields(ApiType.USAGE.map(), "Usage");
+      case KV_COUNT -> fields(INT, "Count");
+      case KV_ROLLBACK -> fields(INT, "Written", "Deleted");
+      case KV_ROLLBACK_PREVIEW ->
+          fields(INT, "At", "Index", "Written", "Deleted", "Locked")
+              .with(ApiType.KV_ROLLBACK_CHANGE.list(), "Changes");
+      case KV_ROLLBACK_CHANGE ->
+          fields(STRING, "Key", "Change", "OldTTL", "TTL")
+              .with(BASE64, "OldValue", "Value")
+              .with(UINT64, "OldFlags", "Flags")
+              .with(BOOL, "Locked", "RestoresChecks", "ValuesOmitted");
+      case KV_SYNC -> fields(ApiType.KV_SYNC_ENTRY.list(), "Set").with(STRING.list(), "Delete");
+      case KV_SYNC_ENTRY -> fields(STRING, "Key").with(BASE64, "Value").with(UINT64, "Flags");
+      case KV_SYNCED -> fields(INT, "Index", "Written", "Deleted");
+      case STREAM_EVENT ->
+          fields(STRING, "Type", "ID", "Message")
+              .with(UINT64, "Index")
+              .with(INT, "Status", "Position", "PrevIndex")
+              .with(BOOL, "Filtered", "Last")
+              .with(ApiType.ANY, "Result")
+              .include(ApiType.KV_ENTRY);
+      case TXN_OPERATION ->
+          fields(ApiType.KV_OPERATION.nullable(), "KV")
+              .with(ApiType.NODE_OPERATION.nullable(), "Node")
+              .with(ApiType.SERVICE_OPERATION.nullable(), "Service")
+              .with(ApiType.CHECK_OPERATION.nullable(), "Check");
+      case KV_OPERATION ->
+          fields(STRING, "Verb", "Key", "Session", "TTL")
+              .with(BASE64, "Value")
+              .with(UINT64, "Flags")
+              .with(INT, "Index")
+              .with(ApiType.KV_BINDING.nullable(), "Binding");
+      case KV_BINDING ->
+          fields(ApiType.KV_NAMED_CHECK.list(), "Checks")
+              .with(ApiType.CHECK_DEFINITION.nullable(), "Check")
+              .with(STRING, "ProbeFrom", "DeleteAfter");
+      case KV_NAMED_CHECK -> fields(STRING, "Node", "CheckID");
+      case NODE_OPERATION -> fields(STRING, "Verb").with(ApiType.NODE, "Node");
+      case SERVICE_OPERATION -> fields(STRING, "Verb", "Node").with(ApiType.SERVICE, "Service");
+      case CHECK_OPERATION -> fields(STRING, "Verb").with(ApiType.CHECK, "Check");
+      case CONDITIONAL_TXN -> fields(ApiType.TXN_OPERATION.list(), "If", "Then", "Else");
+      case TXN_RESPONSE ->
+          fields(ApiType.TXN_RESULT.list(), "Results")
+              .with(ApiType.TXN_ERROR.list(), "Errors")
+              .with(BOOL, "Succeeded")
+              .include(ApiType.QUERY_META);
+      case TXN_RESULT ->
+          fields(ApiType.KV_ENTRY, "KV")
+              .with(ApiType.NODE, "Node")
+              .with(ApiType.SERVICE, "Service")
+              .with(ApiType.CHECK, "Check");
+      case TXN_ERROR -> fields(INT, "OpIndex").with(STRING, "What");
+      case SERVICE_DEFINITION ->
+          fields(STRING, "Token")
+              .with(ApiType.CHECK_DEFINITION.nullable(), "Check")
+              .with(ApiType.CHECK_DEFINITION.list(), "Checks")
+              .with(ApiType.CONNECT.nullable(), "Connect")
+              .include(ApiType.SERVICE_SETTINGS);
+      case CONNECT ->
+          fields(BOOL, "Native").with(ApiType.SERVICE_DEFINITION.nullable(), "SidecarService");
+      case MESH_GATEWAY -> fields(STRING, "Mode");
+      case CHECK_UPDATE -> fields(STRING, "Status", "Output");
+      case NODE_SERVICE_LIST ->
+          fields(ApiType.NODE.nullable(), "Node").with(ApiType.SERVICE.list(), "Services");
+      case REGISTRATION ->
+          fields(ApiType.SERVICE.nullable(), "Service")
+              .with(ApiType.CHECK.nullable(), "Check")
+              .with(ApiType.CHECK.list(), "Checks")
+              .with(BOOL, "SkipNodeUpdate")
+              .include(ApiType.FLAT_NODE);
+      case DEREGISTRATION -> fields(STRING, "Node", "Datacenter", "ServiceID", "CheckID");
+      case LOCAL_HEALTH ->
+          fields(STRING, "AggregatedStatus")
+              .with(ApiType.SERVICE.nullable(), "Service")
+              .with(ApiType.CHECK.list(), "Checks");
+      case AGENT_TOKEN -> fields(STRING, "Token");
+      case OIDC_URL -> fields(STRING, "AuthURL");
+      case LEADER_TRANSFER -> fields(BOOL, "Success");
+      // Which fields apply depends on Kind.
+      case CONFIG_ENTRY ->
+          fields(
+                  STRING,
+                  "Kind",
+                  "Name",
+                  "Protocol",
+                  "Mode",
+                  "ExternalSNI",
+                  "DefaultSubset",
+                  "ConnectTimeout")
+              .with(STRING.map(), "Meta")
+              .with(ApiType.ANY.map(), "Config")
+              .with(ApiType.MESH_GATEWAY, "MeshGateway")
+              .with(
+                  OBJECT,
+                  "Expose",
+                  "TransparentProxy",
+                  "UpstreamConfig",
+                  "TLS",
+                  "Redirect",
+                  "LoadBalancer")
+              .with(OBJECT.list(), "Listeners", "Services", "Sources", "Routes", "Splits")
+              .with(OBJECT.map(), "Subsets", "Failover")
+              .include(ApiType.INDEXES);
+      case INTENTION_DECISION -> fields(BOOL, "Allowed");
+      case CONNECTION_REQUEST -> fields(STRING, "Target", "ClientCertURI", "ClientCertSerial");
+      case CHAIN_OVERRIDES ->
+          fields(STRING.or(INT), "OverrideConnectTimeout")
+              .with(STRING, "OverrideProtocol")
+              .with(ApiType.MESH_GATEWAY, "OverrideMeshGateway");
+      case DISCOVERY_CHAIN -> fields(ApiType.COMPILED_CHAIN, "Chain");
+      case COMPILED_CHAIN ->
+          fields(
+                  STRING,
+                  "ServiceName",
+                  "Namespace",
+                  "Datacenter",
+                  "CustomizationHash",
+                  "Protocol",
+                  "StartNode")
+              .with(OBJECT.map(), "Nodes", "Targets");
+    };
   }
 
-  /// @param variants the schema has the fields of all, such as those of a response and a request
-  private void add(String name, JsonMapping<?>... variants) {
-    mappings.put(name, List.of(variants));
+  private static Definition mapped(JsonMapping<?>... variants) {
+    return new Definition(List.of(variants), new ArrayList<>(), new LinkedHashMap<>());
+  }
+
+  private static Definition fields(Schema type, String... names) {
+    return mapped().with(type, names);
   }
 }

@@ -3,24 +3,24 @@ package org.consulkv.http.openapi;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Description;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.http.schema.Schema;
 
-/// Builds the OpenAPI 3.1 document. The routes decide which operations exist, what they need, and
-/// whether they block, stream, cache or reach other datacenters. `operations.txt` adds names,
-/// summaries, bodies and their own parameters.
+/// Builds the OpenAPI 3.1 document from the routes and their [Description]s.
 final class OpenApiDocument {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
   private final Schemas schemas = new Schemas();
-  private final Map<String, TableRow> parameters = TableRow.readByName("parameters.txt");
 
   ObjectNode build(Routes routes) {
     ObjectNode document = JsonNodeFactory.instance.objectNode().put("openapi", "3.1.0");
@@ -33,13 +33,10 @@ final class OpenApiDocument {
         .put("name", "Apache-2.0")
         .put("identifier", "Apache-2.0");
     ObjectNode paths = document.putObject("paths");
-    for (TableRow row : TableRow.read("operations.txt")) {
-      String path = "/v1/" + row.words().get(1);
-      Route route = routes.find(path);
-      Route.Method method = route == null ? null : route.method(row.words().getFirst());
-      if (route != null && method != null) {
-        ObjectNode operation = paths.withObjectProperty(path).putObject(Ascii.lower(method.name()));
-        describe(operation, row, route, method);
+    for (Route route : routes.all().sorted(Comparator.comparing(Route::path)).toList()) {
+      for (Description declared : route.descriptions()) {
+        ObjectNode methods = paths.withObjectProperty(declared.path());
+        describe(methods.putObject(Ascii.lower(declared.method())), declared, route);
       }
     }
     schemas.addAllTo(document.putObject("components").putObject("schemas"));
@@ -60,38 +57,47 @@ final class OpenApiDocument {
     alternatives.addObject(); // no token
   }
 
-  private void describe(ObjectNode operation, TableRow row, Route route, Route.Method method) {
-    String path = row.words().get(1);
+  private void describe(ObjectNode operation, Description declared, Route route) {
+    Route.Method method = Objects.requireNonNull(route.method(declared.method()));
+    String path = declared.path().substring("/v1/".length());
     operation
-        .put("operationId", row.words().get(2))
-        .put("summary", row.text())
-        .put("description", describe(method.guard()))
+        .put("operationId", declared.id())
+        .put("summary", declared.summary())
+        .put("description", describePermission(route, method))
         .putArray("tags")
         .add(path.split("[/-]", 2)[0]);
     ArrayNode list = operation.putArray("parameters");
     VARIABLE
         .matcher(path)
         .results()
-        .forEach(name -> addParameter(list, name.group(1), "path", "string").put("required", true));
-    Stream.concat(row.marked('?').stream(), commonParameters(route, method).stream())
+        .forEach(name ->
+            addParameter(list, name.group(1), "path", ApiType.STRING).put("required", true));
+    Stream.concat(declared.parameters().stream(), commonParameters(route, method))
         .distinct()
-        .forEach(name -> addQueryParameter(list, name));
-    row.marked('<').forEach(body -> addContent(operation.putObject("requestBody"), body));
+        .forEach(parameter ->
+            addParameter(list, parameter.key(), "query", parameter.type())
+                .put("description", parameter.description())
+                .put("required", parameter.isRequired()));
+    declared
+        .bodies()
+        .forEach(body -> addContent(operation.withObjectProperty("requestBody"), body));
 
     ObjectNode responses = operation.putObject("responses");
     ObjectNode success = responses.putObject("200").put("description", "Success.");
-    row.marked('>').forEach(body -> addContent(success, body));
-    row.marked('^').forEach(name -> addHeader(success, name));
-    row.marked('@')
+    declared.responses().forEach(body -> addContent(success, body));
+    declared.headers().forEach(name -> addHeader(success, name));
+    declared
+        .statuses()
         .forEach(status ->
-            responses.set(status, success.deepCopy().put("description", "A negative result.")));
+            responses.set(
+                status.toString(), success.deepCopy().put("description", "A negative result.")));
     addContent(
         responses
             .putObject("default")
             .put("description", "An error message, or nothing was found."),
-        "text");
+        ApiType.TEXT);
     if (blocks(route, method)) {
-      addParameter(list, "Last-Event-ID", "header", "string")
+      addParameter(list, "Last-Event-ID", "header", ApiType.STRING)
           .put("description", "Continues a stream after this event.");
       addHeader(
           success,
@@ -100,15 +106,15 @@ final class OpenApiDocument {
         addMediaType(
             success,
             mediaType,
-            schemas.of("string").put("description", "A sequence of StreamEvent."));
+            schemas.of(ApiType.STRING).put("description", "A sequence of StreamEvent."));
       }
     }
   }
 
-  private static String describe(Guard guard) {
-    return switch (guard.kind()) {
+  private static String describePermission(Route route, Route.Method method) {
+    return switch (method.guard().kind()) {
       case OPEN -> "Needs no permission.";
-      case REQUIRED -> "Needs the permission `" + guard.needs() + "`.";
+      case REQUIRED -> "Needs the permission `" + route.documentedPermission(method) + "`.";
       case FILTERED -> "Returns only what the token may read.";
       case ENDPOINT -> "Needs permissions for what the request concerns.";
     };
@@ -118,37 +124,30 @@ final class OpenApiDocument {
     return method.name().equals("GET") && route.has(Route.Trait.BLOCKING);
   }
 
-  private static List<String> commonParameters(Route route, Route.Method method) {
+  private static Stream<Parameter> commonParameters(Route route, Route.Method method) {
     return QueryParameters.COMMON.stream()
-        .filter(name -> QueryParameters.isCommon(name, route, method))
-        .toList();
+        .filter(parameter -> QueryParameters.isCommon(parameter, route, method));
   }
 
-  private void addQueryParameter(ArrayNode list, String reference) {
-    String name = reference.replace("!", "");
-    TableRow row =
-        Objects.requireNonNull(parameters.get(name), () -> "parameters.txt lacks " + name);
-    addParameter(list, QueryParameters.name(name), "query", row.words().get(1))
-        .put("description", row.text())
-        .put("required", reference.endsWith("!"));
-  }
-
-  private ObjectNode addParameter(ArrayNode list, String name, String place, String type) {
+  private ObjectNode addParameter(ArrayNode list, String name, String place, Schema type) {
     return list.addObject().put("name", name).put("in", place).set("schema", schemas.of(type));
   }
 
   private void addHeader(ObjectNode response, String name) {
-    response.withObjectProperty("headers").putObject(name).set("schema", schemas.of("string"));
+    response
+        .withObjectProperty("headers")
+        .putObject(name)
+        .set("schema", schemas.of(ApiType.STRING));
   }
 
-  private void addContent(ObjectNode message, String bodies) {
-    for (String body : bodies.split(",", -1)) {
-      switch (body) {
-        case "text" -> addMediaType(message, "text/plain", schemas.of("string"));
-        case "bytes" -> addMediaType(message, "application/octet-stream", schemas.of(body));
-        default -> addMediaType(message, "application/json", schemas.of(body));
-      }
-    }
+  private void addContent(ObjectNode message, Schema body) {
+    String mediaType =
+        switch (body) {
+          case ApiType.TEXT -> "text/plain";
+          case ApiType.BYTES -> "application/octet-stream";
+          default -> "application/json";
+        };
+    addMediaType(message, mediaType, schemas.of(body));
   }
 
   private static void addMediaType(ObjectNode message, String mediaType, ObjectNode schema) {

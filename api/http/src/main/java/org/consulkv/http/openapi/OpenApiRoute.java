@@ -9,6 +9,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/agent/openapi.json`. The document is built for the first request.
@@ -23,7 +24,10 @@ public final class OpenApiRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/agent/openapi.json").on("GET", Guard.NONE, request -> get(request, routes));
+    routes
+        .at("/v1/agent/openapi.json")
+        .on("GET", Guard.NONE, request -> get(request, routes))
+        .describe("readOpenApi", "Read this description", ApiType.OBJECT);
   }
 
   private void get(ApiRequest request, Routes routes) {

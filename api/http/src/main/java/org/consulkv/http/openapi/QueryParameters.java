@@ -1,8 +1,17 @@
 package org.consulkv.http.openapi;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import static org.consulkv.http.schema.Parameter.CACHED;
+import static org.consulkv.http.schema.Parameter.CONSISTENT;
+import static org.consulkv.http.schema.Parameter.DC;
+import static org.consulkv.http.schema.Parameter.HASH;
+import static org.consulkv.http.schema.Parameter.INDEX;
+import static org.consulkv.http.schema.Parameter.LEADER;
+import static org.consulkv.http.schema.Parameter.MAX_STALE;
+import static org.consulkv.http.schema.Parameter.PRETTY;
+import static org.consulkv.http.schema.Parameter.STALE;
+import static org.consulkv.http.schema.Parameter.WAIT;
+
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,17 +19,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.schema.Parameter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ensures that no query parameter is silently without effect. A parameter has an effect where the
-/// OpenAPI document lists it. One that selects an excluded feature is refused, and any other is
-/// reported, because clients send the same options to all endpoints.
+/// Ensures that no query parameter is silently without effect. A parameter has an effect where a
+/// route declares it. One that selects an excluded feature is refused, and any other is reported,
+/// because clients send the same options to all endpoints.
 ///
-/// Threading: thread-safe. The tables are immutable.
+/// Threading: thread-safe.
 public final class QueryParameters {
   private static final Logger LOG = LoggerFactory.getLogger("agent.http");
 
@@ -34,109 +45,54 @@ public final class QueryParameters {
           "merge-central-config", "the configuration of proxies");
 
   /// Client libraries add these to every request, so they are not worth a line in the log.
-  private static final Set<String> ROUTINE =
-      Set.of("dc", "stale", "max_stale", "consistent", "leader", "cached", "index", "wait");
+  private static final Set<Parameter> ROUTINE =
+      EnumSet.of(DC, STALE, MAX_STALE, CONSISTENT, LEADER, CACHED, INDEX, WAIT);
+
+  /// The names that some route takes, except the routine ones.
+  private static final Set<String> LOGGED_NAMES =
+      Stream.of(Parameter.values())
+          .filter(parameter -> !ROUTINE.contains(parameter))
+          .map(Parameter::key)
+          .collect(Collectors.toUnmodifiableSet());
 
   /// Only such names are repeated in a header.
   private static final Pattern PLAIN_NAME = Pattern.compile("[\\w.-]{1,40}");
 
+  /// A list of keys uses the separator only with one of these.
+  private static final Set<Parameter> SEPARATED =
+      EnumSet.of(
+          Parameter.KEYS,
+          Parameter.LIMIT_KEYS,
+          Parameter.CURSOR,
+          Parameter.COUNT,
+          Parameter.DEPTH,
+          Parameter.FILTER_KEYS,
+          Parameter.AT,
+          Parameter.DETAILS,
+          Parameter.PASSING_KEY);
+
   private static final int MAX_REPORTED = 16;
-
-  /// @param needs of each list, one parameter must be present too
-  /// @param excludedBy none of these parameters may be present
-  private record Parameter(List<List<String>> needs, List<String> excludedBy) {
-    static Parameter of(TableRow row) {
-      return new Parameter(
-          row.marked('&').stream().map(names -> List.of(names.split("\\|", -1))).toList(),
-          row.marked('!'));
-    }
-
-    boolean appliesTo(QueryString query) {
-      for (List<String> names : needs) {
-        if (!hasAny(query, names)) {
-          return false;
-        }
-      }
-      return !hasAny(query, excludedBy);
-    }
-
-    private static boolean hasAny(QueryString query, List<String> names) {
-      for (String name : names) {
-        if (query.has(name)) {
-          return true;
-        }
-      }
-      return false;
-    }
-  }
-
-  /// @param suffix the end of the path, after its last variable
-  private record Operation(String method, String suffix, Map<String, Parameter> parameters) {}
-
-  /// By the path of their route, longest suffix first.
-  private final Map<String, List<Operation>> operations = new HashMap<>();
-
-  private final Set<String> known;
 
   /// Bounded by the number of routes times the number of known parameters.
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-  public QueryParameters() {
-    Map<String, TableRow> meanings = TableRow.readByName("parameters.txt");
-    known = meanings.keySet().stream().map(QueryParameters::name).collect(Collectors.toSet());
-    for (TableRow row : TableRow.read("operations.txt")) {
-      Map<String, Parameter> parameters = new HashMap<>();
-      for (String marked : row.marked('?')) {
-        String reference = marked.replace("!", "");
-        TableRow meaning = Objects.requireNonNull(meanings.get(reference), reference);
-        parameters.put(name(reference), Parameter.of(meaning));
-      }
-      String path = "/v1/" + row.words().get(1);
-      int variable = path.indexOf('{');
-      String suffix = variable < 0 ? "" : path.substring(path.lastIndexOf('}') + 1);
-      operations
-          .computeIfAbsent(
-              variable < 0 ? path : path.substring(0, variable), _ -> new ArrayList<>())
-          .add(new Operation(row.words().getFirst(), suffix, parameters));
-    }
-    operations
-        .values()
-        .forEach(all -> all.sort(Comparator.comparingInt(it -> -it.suffix.length())));
-  }
-
-  /// The name of the parameter in a reference such as `cas.sync`.
-  static String name(String reference) {
-    int dot = reference.indexOf('.');
-    return dot < 0 ? reference : reference.substring(0, dot);
-  }
-
   /// The parameters that follow from the properties of a route, in the order of the document.
-  static final List<String> COMMON =
-      List.of(
-          "dc",
-          "hash",
-          "index",
-          "wait",
-          "stale",
-          "max_stale",
-          "consistent",
-          "leader",
-          "cached",
-          "pretty");
+  static final List<Parameter> COMMON =
+      List.of(DC, HASH, INDEX, WAIT, STALE, MAX_STALE, CONSISTENT, LEADER, CACHED, PRETTY);
 
   /// Whether a parameter is one of [#COMMON], and has an effect on this method.
-  static boolean isCommon(String name, Route route, Route.Method method) {
+  static boolean isCommon(Parameter parameter, Route route, Route.Method method) {
     boolean reads = method.name().equals("GET");
     boolean blocks = reads && route.has(Route.Trait.BLOCKING);
-    return switch (name) {
-      case "dc" -> method.scope() != Route.Scope.AGENT;
-      case "hash" -> blocks && route.has(Route.Trait.BLOCKS_ON_HASH);
-      case "index" -> blocks && !route.has(Route.Trait.BLOCKS_ON_HASH);
-      case "wait" -> blocks;
-      case "stale", "max_stale", "consistent" -> blocks && method.scope() == Route.Scope.SERVER;
-      case "leader" -> route.has(Route.Trait.REPORTS_CONSISTENCY);
-      case "cached" -> route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED);
-      case "pretty" -> true;
+    return switch (parameter) {
+      case DC -> method.scope() != Route.Scope.AGENT;
+      case HASH -> blocks && route.has(Route.Trait.BLOCKS_ON_HASH);
+      case INDEX -> blocks && !route.has(Route.Trait.BLOCKS_ON_HASH);
+      case WAIT -> blocks;
+      case STALE, MAX_STALE, CONSISTENT -> blocks && method.scope() == Route.Scope.SERVER;
+      case LEADER -> route.has(Route.Trait.REPORTS_CONSISTENCY);
+      case CACHED -> route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED);
+      case PRETTY -> true;
       default -> false;
     };
   }
@@ -151,7 +107,7 @@ public final class QueryParameters {
         .query()
         .forEach((sent, value) -> {
           String name = sent.equals("datacenter") ? "dc" : sent;
-          if (!isCommon(name, route, method) && !name.equals("token") && !isOwn(name, request)) {
+          if (!name.equals("token") && !hasEffect(name, route, method, request.query())) {
             refuseExcluded(name, value);
             report(name, request);
           }
@@ -169,17 +125,30 @@ public final class QueryParameters {
     }
   }
 
-  private boolean isOwn(String name, ApiRequest request) {
-    for (Operation operation : operations.getOrDefault(request.route().path(), List.of())) {
-      if (operation.method.equals(request.methodName())
-          && request.path().endsWith(operation.suffix)) {
-        Parameter parameter = operation.parameters.get(name);
-        if (parameter != null) {
-          return parameter.appliesTo(request.query());
-        }
+  private static boolean hasEffect(
+      String name, Route route, Route.Method method, QueryString query) {
+    for (int i = 0; i < COMMON.size(); i++) {
+      if (COMMON.get(i).key().equals(name) && isCommon(COMMON.get(i), route, method)) {
+        return true;
       }
     }
-    return false;
+    Parameter declared = route.parameter(method, name);
+    return declared != null && appliesTo(declared, query);
+  }
+
+  /// Some parameters of keys have an effect only on lists, or only on single keys.
+  private static boolean appliesTo(Parameter parameter, QueryString query) {
+    return switch (parameter) {
+      case COUNT, CURSOR, DEPTH, FILTER_KEYS, LIMIT_KEYS -> isList(query);
+      case RAW -> !isList(query);
+      case SEPARATOR, SEPERATOR -> isList(query) && SEPARATED.stream().anyMatch(query::has);
+      case SEPARATOR_HEALTH, SEPERATOR_HEALTH -> query.has(Parameter.RECURSE);
+      default -> true;
+    };
+  }
+
+  private static boolean isList(QueryString query) {
+    return query.has(Parameter.KEYS) || query.has(Parameter.RECURSE);
   }
 
   /// An empty name and `default` select what exists here. `ap` and `namespace` are other spellings
@@ -203,7 +172,7 @@ public final class QueryParameters {
     if (ignored.size() < MAX_REPORTED && !ignored.contains(name)) {
       request.ignoreParameter(name);
     }
-    if (known.contains(name) && !ROUTINE.contains(name)) {
+    if (LOGGED_NAMES.contains(name)) {
       String endpoint = request.methodName() + " " + request.route().path();
       if (logged.add(endpoint + "?" + name)) {
         LOG.atWarn()

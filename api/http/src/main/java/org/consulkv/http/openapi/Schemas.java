@@ -3,61 +3,73 @@ package org.consulkv.http.openapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.http.openapi.ApiObjects.Definition;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Schema;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonScalar;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.json.MappedField;
 
-/// Translates the mappings of [ApiObjects] and the types of `types.txt` into JSON Schema.
+/// Translates the types of the API and their mappings into JSON Schema.
 final class Schemas {
-  private final Map<String, TableRow> types = TableRow.readByName("types.txt");
-  private final Map<String, List<JsonMapping<?>>> mappings = ApiObjects.byName();
+  private final Map<ApiType, Definition> objects = new EnumMap<>(ApiType.class);
 
-  /// Adds the schemas of all named types.
-  void addAllTo(ObjectNode components) {
-    for (String name :
-        Stream.concat(mappings.keySet().stream(), types.keySet().stream()).toList()) {
-      if (components.has(name)) {
-        throw new IllegalStateException("types.txt repeats the mapping " + name);
-      }
-      addFields(components.putObject(name).put("type", "object").putObject("properties"), name);
+  Schemas() {
+    for (ApiType type : ApiType.values()) {
+      objects.computeIfAbsent(type, ApiObjects::define);
     }
   }
 
-  private void addFields(ObjectNode properties, String name) {
-    if (mappings.containsKey(name)) {
-      mappings.get(name).forEach(mapping -> addFields(properties, mapping));
-      return;
-    }
-    List<String> words = named(name).words();
-    for (String field : words.subList(1, words.size())) {
-      if (field.startsWith("+")) {
-        addFields(properties, field.substring(1));
-      } else {
-        String[] parts = field.split(":", 2);
-        String type = parts.length > 1 ? parts[1] : "string";
-        properties.set(parts[0], of(type.matches("base64|.*[]}]") ? type + "?" : type));
-      }
-    }
+  /// Adds the schemas of all named objects.
+  void addAllTo(ObjectNode components) {
+    objects.forEach((type, object) ->
+        addFields(
+            components.putObject(name(type)).put("type", "object").putObject("properties"),
+            object));
+  }
+
+  /// Returns `KvEntry` for `KV_ENTRY`.
+  private static String name(ApiType type) {
+    return Stream.of(type.name().split("_", -1))
+        .map(word -> word.charAt(0) + Ascii.lower(word.substring(1)))
+        .collect(Collectors.joining());
+  }
+
+  private void addFields(ObjectNode properties, Definition object) {
+    object.fields().forEach((name, type) -> addField(properties, name, of(type), false));
+    object.mappings().forEach(mapping -> addFields(properties, mapping));
+    object
+        .included()
+        .forEach(type -> addFields(properties, Objects.requireNonNull(objects.get(type))));
   }
 
   private void addFields(ObjectNode properties, JsonMapping<?> mapping) {
     for (MappedField field : mapping.fields()) {
-      ObjectNode schema = of(field.type());
       boolean nullable =
           field.has(FieldOption.NULLABLE)
               || field.has(FieldOption.EMPTY_AS_NULL)
-              || field.hasDefault()
-              || schema.has("items")
-              || schema.has("additionalProperties")
-              || schema.has("contentEncoding");
-      properties.putIfAbsent(field.name(), nullable ? nullable(schema) : schema);
+              || field.hasDefault();
+      addField(properties, field.name(), of(field.type()), nullable);
     }
+  }
+
+  /// Lists, maps and base64 are always nullable. The first definition of a field counts.
+  private static void addField(
+      ObjectNode properties, String name, ObjectNode schema, boolean nullable) {
+    boolean isContainer =
+        schema.has("items")
+            || schema.path("additionalProperties").isObject()
+            || schema.has("contentEncoding");
+    properties.putIfAbsent(name, nullable || isContainer ? nullable(schema) : schema);
   }
 
   private ObjectNode of(JsonType<?> type) {
@@ -66,14 +78,14 @@ final class Schemas {
       case JsonScalar<?> scalar ->
           of(
               switch (scalar.kind()) {
-                case TEXT, TIME -> "string";
-                case FLAG -> "bool";
-                case INT32, INT64 -> "int";
-                case UNSIGNED -> "uint64";
-                case NUMBER -> "number";
-                case DURATION, NANOS -> "string|int";
-                case BASE64 -> "base64";
-                case DOCUMENT -> "{any}";
+                case TEXT, TIME -> ApiType.STRING;
+                case FLAG -> ApiType.BOOL;
+                case INT32, INT64 -> ApiType.INT;
+                case UNSIGNED -> ApiType.UINT64;
+                case NUMBER -> ApiType.NUMBER;
+                case DURATION, NANOS -> ApiType.STRING.or(ApiType.INT);
+                case BASE64 -> ApiType.BASE64;
+                case DOCUMENT -> ApiType.ANY.map();
               });
       case JsonType.ListOf<?> list -> schema.put("type", "array").set("items", of(list.element()));
       case JsonType.MapOf<?> map ->
@@ -81,8 +93,8 @@ final class Schemas {
       case JsonType.Converted<?, ?> converted -> of(converted.base());
       case JsonType.Custom<?> custom -> of(custom.schema());
       case JsonMapping<?> mapping -> {
-        for (var named : mappings.entrySet()) {
-          if (named.getValue().contains(mapping)) {
+        for (var named : objects.entrySet()) {
+          if (named.getValue().mappings().contains(mapping)) {
             yield of(named.getKey());
           }
         }
@@ -92,56 +104,47 @@ final class Schemas {
     };
   }
 
-  private TableRow named(String name) {
-    return Objects.requireNonNull(types.get(name), () -> "types.txt lacks " + name);
-  }
-
-  /// The schema of a type expression.
-  ObjectNode of(String type) {
+  ObjectNode of(Schema type) {
     ObjectNode schema = JsonNodeFactory.instance.objectNode();
-    String withoutLast = type.substring(0, type.length() - 1);
-    if (type.contains("|")) {
-      schema.putArray("anyOf").addAll(Stream.of(type.split("\\|", -1)).map(this::of).toList());
-      return schema;
-    }
-    return switch (type.charAt(type.length() - 1)) {
-      case '?' -> nullable(of(withoutLast));
-      case ']' -> schema.put("type", "array").set("items", of(withoutLast.substring(1)));
-      case '}' ->
-          schema.put("type", "object").set("additionalProperties", of(withoutLast.substring(1)));
-      default -> simple(type, schema);
+    return switch (type) {
+      case Schema.AnyOf(List<Schema> alternatives) ->
+          schema.set(
+              "anyOf", schema.arrayNode().addAll(alternatives.stream().map(this::of).toList()));
+      case Schema.OrNull(Schema value) -> nullable(of(value));
+      case Schema.ListOf(Schema element) -> schema.put("type", "array").set("items", of(element));
+      case Schema.MapOf(Schema value) ->
+          schema.put("type", "object").set("additionalProperties", of(value));
+      case ApiType named -> simple(named, schema);
     };
   }
 
-  private ObjectNode nullable(ObjectNode schema) {
+  private static ObjectNode nullable(ObjectNode schema) {
     JsonNode single = schema.get("type");
     if (single == null) {
       ObjectNode either = schema.has("anyOf") ? schema : schema.objectNode();
       if (!schema.has("anyOf")) {
         either.putArray("anyOf").add(schema);
       }
-      either.withArrayProperty("anyOf").add(of("null"));
+      either.withArrayProperty("anyOf").addObject().put("type", "null");
       return either;
     }
     schema.putArray("type").add(single).add("null");
     return schema;
   }
 
-  private ObjectNode simple(String type, ObjectNode schema) {
+  private static ObjectNode simple(ApiType type, ObjectNode schema) {
     return switch (type) {
-      case "any" -> schema;
-      case "string", "number", "null" -> schema.put("type", type);
-      case "object" -> schema.put("type", type).put("additionalProperties", true);
-      case "bool" -> schema.put("type", "boolean");
-      case "flag" -> schema.put("type", "boolean").put("const", true);
-      case "int" -> schema.put("type", "integer").put("format", "int64");
-      case "uint64" -> schema.put("type", "integer").put("format", type).put("minimum", 0);
-      case "base64" -> schema.put("type", "string").put("contentEncoding", type);
-      case "bytes" -> schema.put("type", "string").put("format", "binary");
-      default -> {
-        String name = mappings.containsKey(type) ? type : named(type).words().getFirst();
-        yield schema.put("$ref", "#/components/schemas/" + name);
-      }
+      case ANY -> schema;
+      case STRING, TEXT -> schema.put("type", "string");
+      case NUMBER -> schema.put("type", "number");
+      case OBJECT -> schema.put("type", "object").put("additionalProperties", true);
+      case BOOL -> schema.put("type", "boolean");
+      case FLAG -> schema.put("type", "boolean").put("const", true);
+      case INT -> schema.put("type", "integer").put("format", "int64");
+      case UINT64 -> schema.put("type", "integer").put("format", "uint64").put("minimum", 0);
+      case BASE64 -> schema.put("type", "string").put("contentEncoding", "base64");
+      case BYTES -> schema.put("type", "string").put("format", "binary");
+      default -> schema.put("$ref", "#/components/schemas/" + name(type));
     };
   }
 }

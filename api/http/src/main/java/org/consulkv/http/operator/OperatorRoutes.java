@@ -14,6 +14,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.autopilot.AutopilotOperations;
@@ -29,8 +31,6 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 /// body check the permission first.
 public record OperatorRoutes(ReadHandler reading) {
   private static final int UNHEALTHY = 429;
-  private static final Guard READ = Guard.byOperation("operator:read");
-  private static final Guard WRITE = Guard.byOperation("operator:write");
   private static final JsonMapping<Checksum> CHECKSUM =
       JsonMapping.of(Checksum.class)
           .field("Index")
@@ -43,19 +43,34 @@ public record OperatorRoutes(ReadHandler reading) {
             "GET",
             Guard.OPERATOR_READ,
             afterBarrier(
-                server -> new RaftOperations.Configuration(server.raft()), RaftConfiguration.JSON));
-    routes.at("/v1/operator/raft/peer").on("DELETE", WRITE, OperatorRoutes::removePeer);
+                server -> new RaftOperations.Configuration(server.raft()), RaftConfiguration.JSON))
+        .describe(
+            "readRaftConfiguration",
+            "List the members of the Raft group",
+            ApiType.RAFT_CONFIGURATION)
+        .takes(Parameter.STALE, Parameter.CONSISTENT);
+    routes
+        .at("/v1/operator/raft/peer")
+        .on("DELETE", Guard.LEFT_TO_OPERATION, OperatorRoutes::removePeer)
+        .describe("removePeer", "Remove a server from the Raft group")
+        .takes(Parameter.ID, Parameter.ADDRESS)
+        .documentsPermission("operator:write");
     routes
         .at("/v1/operator/raft/transfer-leader")
-        .on("POST", WRITE, OperatorRoutes::transferLeader)
+        .on("POST", Guard.LEFT_TO_OPERATION, OperatorRoutes::transferLeader)
+        .describe("transferLeader", "Make another server the leader", ApiType.LEADER_TRANSFER)
+        .takes(Parameter.ID)
+        .documentsPermission("operator:write")
         // Consul 1.10 does not have this endpoint, and later releases do not support GET.
         .on("GET", Guard.NONE, request -> request.send(Response.of(404).outsideRoutes()));
     routes
         .at("/v1/operator/raft/checksums")
         .on(
             "GET",
-            READ,
+            Guard.LEFT_TO_OPERATION,
             request -> request.respond(new RaftOperations.Checksums(), CHECKSUM.list()))
+        .describe("listChecksums", "List the last checksums of a server's state", ApiType.ANY)
+        .documentsPermission("operator:read")
         .with(Route.Trait.DESCRIBES_SERVER);
     routes
         .at("/v1/operator/autopilot/configuration")
@@ -65,23 +80,37 @@ public record OperatorRoutes(ReadHandler reading) {
             afterBarrier(
                 server -> new AutopilotOperations.Configuration(server.autopilotConfig()),
                 AutopilotJson.CONFIG))
+        .describe(
+            "readAutopilot", "Read the settings of autopilot", ApiType.AUTOPILOT_CONFIGURATION)
+        .takes(Parameter.STALE, Parameter.CONSISTENT)
         .on(
             "PUT",
             Guard.of("operator:write", _ -> AutopilotOperations.WRITE),
-            OperatorRoutes::configure);
+            OperatorRoutes::configure)
+        .describe("updateAutopilot", "Configure autopilot", ApiType.BOOL)
+        .takes(Parameter.CAS)
+        .documentsBody(ApiType.AUTOPILOT_CONFIGURATION);
     routes
         .at("/v1/operator/autopilot/health")
-        .on("GET", READ, OperatorRoutes::health)
+        .on("GET", Guard.LEFT_TO_OPERATION, OperatorRoutes::health)
+        .describe("readClusterHealth", "Read the health of the servers", ApiType.CLUSTER_HEALTH)
+        .documentsStatus(429)
+        .documentsPermission("operator:read")
         .answeredBy(Route.Scope.LEADER);
     routes
         .at("/v1/operator/autopilot/state")
         .on(
             "GET",
-            READ,
+            Guard.LEFT_TO_OPERATION,
             request ->
                 request.respond(
                     new AutopilotOperations.State(request.capabilities().autopilot()),
                     AutopilotJson.STATE))
+        .describe(
+            "readAutopilotState",
+            "Read the roles and health of the servers",
+            ApiType.AUTOPILOT_STATE)
+        .documentsPermission("operator:read")
         .answeredBy(Route.Scope.LEADER);
   }
 
@@ -99,15 +128,15 @@ public record OperatorRoutes(ReadHandler reading) {
     request.run(
         new RaftOperations.Remove(
             request.capabilities().raft(),
-            request.query().first("id"),
-            request.query().first("address")),
+            request.query().first(Parameter.ID),
+            request.query().first(Parameter.ADDRESS)),
         _ -> request.ok());
   }
 
   private static void transferLeader(ApiRequest request) {
     request.run(
         new RaftOperations.TransferLeader(
-            request.capabilities().raft(), request.query().first("id")),
+            request.capabilities().raft(), request.query().first(Parameter.ID)),
         _ -> request.json(json -> FLAG.inside("Success").write(json, true)));
   }
 
@@ -116,7 +145,9 @@ public record OperatorRoutes(ReadHandler reading) {
         request.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
     request.respond(
         new AutopilotOperations.Configure(
-            request.capabilities().autopilotConfig(), config, cas(request.query().first("cas"))),
+            request.capabilities().autopilotConfig(),
+            config,
+            cas(request.query().first(Parameter.CAS))),
         FLAG);
   }
 

@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.takeover.ConsulServer;
 import org.consulkv.node.takeover.Mode;
 import org.consulkv.node.takeover.Takeover;
@@ -66,12 +68,20 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
     routes
         .at("/v1/operator/consul-clients")
         .on("GET", Guard.OPERATOR_READ, this::status)
+        .describe(
+            "readConsulClients",
+            "Read whether the agents of Consul use these servers",
+            ApiType.OBJECT)
+        .takes(Parameter.TRY_TLS)
         .on("PUT", Guard.OPERATOR_WRITE, this::choose)
-        .on("DELETE", Guard.OPERATOR_WRITE, this::retire);
+        .describe("setConsulClientsMode", "Show the servers to the agents of Consul, or hide them")
+        .takes(Parameter.MODE)
+        .on("DELETE", Guard.OPERATOR_WRITE, this::retire)
+        .describe("retireServers", "Make all paused servers leave the pool and stop");
   }
 
   private void status(ApiRequest request) {
-    boolean withTls = request.query().has("try-tls");
+    boolean withTls = request.query().has(Parameter.TRY_TLS);
     request.follow(
         takeover
             .map(it -> it.status(request.effectiveToken(), withTls))
@@ -81,7 +91,7 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
 
   private void choose(ApiRequest request) {
     Mode mode =
-        Mode.parse(request.query().first("mode"))
+        Mode.parse(request.query().first(Parameter.MODE))
             .orElseThrow(() -> ApiRequest.badRequest("mode must be standby, serving or paused"));
     request.follow(enabled().choose(mode), _ -> request.ok());
   }

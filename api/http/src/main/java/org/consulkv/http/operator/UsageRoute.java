@@ -18,6 +18,8 @@ import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.engine.error.ApiException;
@@ -54,11 +56,15 @@ public final class UsageRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.at(PATH).onBlockingGet(Guard.OPERATOR_READ, this::get);
+    routes
+        .at(PATH)
+        .onBlockingGet(Guard.OPERATOR_READ, this::get)
+        .describe("readUsage", "Count the nodes, services and instances", ApiType.DATACENTER_USAGE)
+        .takes(Parameter.GLOBAL);
   }
 
   private void get(ApiRequest request) {
-    String global = request.query().value("global").orElse("false");
+    String global = request.query().value(Parameter.GLOBAL).orElse("false");
     if (!global.isEmpty() && !GoNumberParser.bool("global", global)) {
       reading.answer(request, new Usage.Count(), local);
       return;

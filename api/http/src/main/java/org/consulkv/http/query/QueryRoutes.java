@@ -22,6 +22,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.discovery.catalog.InstanceJson;
@@ -95,25 +97,42 @@ public final class QueryRoutes {
     routes
         .at("/v1/query")
         .onBlockingGet(Guard.FILTERED, this::list)
+        .describe("listQueries", "List the prepared queries", ApiType.PREPARED_QUERY.list())
         .on("POST", Guard.DECIDED_BY_ENDPOINT, this::create)
+        .describe("createQuery", "Create a prepared query", ApiType.CREATED)
+        .documentsBody(ApiType.PREPARED_QUERY)
         .with(traits);
     routes
-        .at("/v1/query/")
+        .at("/v1/query/{id}")
         .onBlockingGet(Guard.FILTERED, this::get)
+        .describe("readQuery", "Read a prepared query", ApiType.PREPARED_QUERY.list())
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
+        .describe("updateQuery", "Replace a prepared query")
+        .documentsBody(ApiType.PREPARED_QUERY)
         .on("DELETE", Guard.DECIDED_BY_ENDPOINT, this::delete)
+        .describe("deleteQuery", "Delete a prepared query")
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
     routes
-        .between("/v1/query/", EXECUTE)
+        .between("/v1/query/{id}", EXECUTE)
         .timedAs(SampleMetric.PREPARED_QUERY_EXECUTE)
         .on("GET", Guard.FILTERED, this::execute)
+        .describe("executeQuery", "Run a query, by id or name", ApiType.QUERY_RESULT)
+        .takes(
+            Parameter.NEAR,
+            Parameter.LIMIT,
+            Parameter.CONNECT,
+            Parameter.STALE,
+            Parameter.CONSISTENT)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON, Route.Trait.CACHED);
     routes
-        .between("/v1/query/", EXPLAIN)
+        .between("/v1/query/{id}", EXPLAIN)
         .timedAs(SampleMetric.PREPARED_QUERY_EXPLAIN)
         .on("GET", Guard.FILTERED, this::explain)
+        .describe(
+            "explainQuery", "Show the query that a name resolves to", ApiType.QUERY_EXPLANATION)
+        .takes(Parameter.STALE, Parameter.CONSISTENT)
         .with(traits)
         .with(Route.Trait.OPTIONS_RETURNS_JSON);
   }
@@ -180,15 +199,15 @@ public final class QueryRoutes {
     try {
       executeOptions =
           new ExecuteOptions(
-              parameter(request, "limit", 0, GoNumberParser::integer, "Bad limit: "),
+              parameter(request, Parameter.LIMIT, 0, GoNumberParser::integer, "Bad limit: "),
               parameter(
                   request,
-                  "connect",
+                  Parameter.CONNECT,
                   false,
                   GoNumberParser::bool,
                   "Error parsing 'connect' value: "),
               request.nodeName(),
-              request.query().first("near"),
+              request.query().first(Parameter.NEAR),
               source(request),
               request.effectiveToken());
     } catch (ApiException e) {
@@ -253,13 +272,13 @@ public final class QueryRoutes {
   /// The parsed value of a parameter; `absent` if it is missing or empty.
   private static <T> T parameter(
       ApiRequest request,
-      String name,
+      Parameter name,
       T absent,
       BiFunction<String, String, T> parse,
       String errorPrefix) {
     String text = request.query().first(name);
     try {
-      return text.isEmpty() ? absent : parse.apply(name, text);
+      return text.isEmpty() ? absent : parse.apply(name.key(), text);
     } catch (ApiException e) {
       throw new ApiException(e.kind(), errorPrefix + e.getMessage(), e);
     }

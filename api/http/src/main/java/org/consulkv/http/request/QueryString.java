@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.schema.Parameter;
 
 /// The query parameters of a request, in the order in which they were sent.
 ///
@@ -103,17 +104,29 @@ public final class QueryString {
     return length == 0;
   }
 
+  public boolean has(Parameter parameter) {
+    return has(parameter.key());
+  }
+
   public boolean has(String name) {
     return position(name) >= 0;
   }
 
   /// The first value of a parameter; empty if it is missing or has no value.
+  public String first(Parameter parameter) {
+    return first(parameter.key());
+  }
+
   public String first(String name) {
     int at = position(name);
     return at < 0 ? "" : pairs[at + 1];
   }
 
   /// The first value of a parameter, if it is present.
+  public Optional<String> value(Parameter parameter) {
+    return value(parameter.key());
+  }
+
   public Optional<String> value(String name) {
     int at = position(name);
     return at < 0 ? Optional.empty() : Optional.of(pairs[at + 1]);
@@ -127,6 +140,10 @@ public final class QueryString {
   }
 
   /// All values of a parameter.
+  public List<String> all(Parameter parameter) {
+    return all(parameter.key());
+  }
+
   public List<String> all(String name) {
     List<String> values = new ArrayList<>();
     for (int i = 0; i < length; i += 2) {

@@ -10,8 +10,8 @@ import org.consulkv.server.engine.permission.Resource;
 /// Operations declare their own permission, which the executor enforces. A route needs a
 /// [#permission] only if it runs no operation, or to deny a request before its body is parsed.
 ///
-/// @param needs the permission in the words of rules (`operator:read`), for the OpenAPI document;
-///   empty if it depends on the body or on stored data
+/// @param needs `permission` in the words of rules (`operator:read`), for the OpenAPI document;
+///   empty if the guard checks nothing
 /// @param permission is required before the endpoint is called
 public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> permission) {
   /// The treatment of callers without permissions.
@@ -31,17 +31,15 @@ public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> pe
   public static final Guard DECIDED_BY_ENDPOINT =
       new Guard(Kind.ENDPOINT, "", _ -> Permission.NONE);
 
+  /// Checks nothing, because the operation denies every caller without its permission.
+  public static final Guard LEFT_TO_OPERATION = new Guard(Kind.REQUIRED, "", _ -> Permission.NONE);
+
   public static final Guard OPERATOR_READ = on(Resource.OPERATOR, Access.READ);
   public static final Guard OPERATOR_WRITE = on(Resource.OPERATOR, Access.WRITE);
   public static final Guard ACL_WRITE = on(Resource.ACL, Access.WRITE);
   public static final Guard AGENT_READ = ofOwnNode(Resource.AGENT, Access.READ);
   public static final Guard AGENT_WRITE = ofOwnNode(Resource.AGENT, Access.WRITE);
   public static final Guard NODE_WRITE = ofOwnNode(Resource.NODE, Access.WRITE);
-
-  /// For a route whose operation requires this permission.
-  public static Guard byOperation(String needs) {
-    return new Guard(Kind.REQUIRED, needs, _ -> Permission.NONE);
-  }
 
   /// Requires a permission that follows from the path and the parameters.
   public static Guard of(String needs, Function<ApiRequest, Permission> permission) {

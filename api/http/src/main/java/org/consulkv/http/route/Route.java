@@ -1,10 +1,13 @@
 package org.consulkv.http.route;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.http.schema.Schema;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
@@ -79,14 +82,19 @@ public final class Route {
   private static final Set<String> REPLICATED =
       Set.of("/v1/agent/connect/authorize", "/v1/agent/connect/ca/roots");
 
+  private final String template;
   private final String path;
+  private final List<Description> descriptions = new ArrayList<>();
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
   private final List<Method> methods = new ArrayList<>();
   private String allow = "OPTIONS";
   private @Nullable SampleMetric timer;
 
-  public Route(String path) {
-    this.path = path;
+  /// @param template a path, or a prefix and the variable that follows it: `/v1/kv/{key}`
+  public Route(String template) {
+    this.template = template;
+    int variable = template.indexOf('{');
+    path = variable < 0 ? template : template.substring(0, variable);
   }
 
   /// Adds a method. The header `Allow` lists methods in the order in which they were added.
@@ -111,6 +119,87 @@ public final class Route {
   /// Adds a GET that supports blocking queries, and therefore streams.
   public Route onBlockingGet(Guard guard, Endpoint endpoint) {
     return on("GET", guard, endpoint).with(Trait.BLOCKING);
+  }
+
+  /// Describes the method that was added last, for the OpenAPI document. The following methods add
+  /// to this description.
+  ///
+  /// @param responses one type for each media type
+  public Route describe(String id, String summary, Schema... responses) {
+    return describeBelow("", id, summary, responses);
+  }
+
+  /// As [#describe], for requests with a longer path that the same endpoint answers.
+  public Route describeBelow(String suffix, String id, String summary, Schema... responses) {
+    String method = methods.getLast().name();
+    descriptions.add(new Description(method, template + suffix, id, summary, List.of(responses)));
+    return this;
+  }
+
+  /// Declares query parameters. Any other is reported to the client as ignored, except those for
+  /// datacenters, blocking and caching, which follow from the properties of the route.
+  public Route takes(Parameter... parameters) {
+    Collections.addAll(descriptions.getLast().parameters(), parameters);
+    return this;
+  }
+
+  /// Documents the body of the request.
+  public Route documentsBody(Schema body) {
+    descriptions.getLast().bodies().add(body);
+    return this;
+  }
+
+  /// Documents statuses besides 200 that have the same body.
+  public Route documentsStatus(Integer... statuses) {
+    Collections.addAll(descriptions.getLast().statuses(), statuses);
+    return this;
+  }
+
+  /// Documents a header of the response.
+  public Route documentsHeader(String name) {
+    descriptions.getLast().headers().add(name);
+    return this;
+  }
+
+  /// Documents what the operation behind [Guard#LEFT_TO_OPERATION] requires, such as `key:write`.
+  public Route documentsPermission(String... permissions) {
+    Collections.addAll(descriptions.getLast().permissions(), permissions);
+    return this;
+  }
+
+  /// Adopts the descriptions of a route that this one stands in for.
+  public Route describeLike(Route other) {
+    descriptions.addAll(other.descriptions);
+    return this;
+  }
+
+  public List<Description> descriptions() {
+    return List.copyOf(descriptions);
+  }
+
+  /// The permissions that a method requires, in the words of rules; empty if they depend on the
+  /// body or on stored data.
+  public String documentedPermission(Method method) {
+    return descriptions.stream()
+        .filter(it -> it.method().equals(method.name()) && !it.permissions().isEmpty())
+        .map(it -> String.join(" and ", it.permissions()))
+        .findFirst()
+        .orElse(method.guard().needs());
+  }
+
+  /// The parameter of this name that a method [#takes]; null if there is none.
+  public @Nullable Parameter parameter(Method method, String name) {
+    for (int i = 0; i < descriptions.size(); i++) {
+      if (descriptions.get(i).method().equals(method.name())) {
+        List<Parameter> parameters = descriptions.get(i).parameters();
+        for (int j = 0; j < parameters.size(); j++) {
+          if (parameters.get(j).key().equals(name)) {
+            return parameters.get(j);
+          }
+        }
+      }
+    }
+    return null;
   }
 
   public Route with(Trait... more) {

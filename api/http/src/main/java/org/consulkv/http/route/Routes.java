@@ -29,31 +29,34 @@ public final class Routes {
   }
 
   /// Returns the route of a path and adds it if it is missing.
-  public Route at(String path) {
+  ///
+  /// @param template a path, or a prefix and the variable that follows it: `/v1/kv/{key}`
+  public Route at(String template) {
+    Route route = new Route(template);
+    String path = route.path();
     if (!path.endsWith("/")) {
-      return exact.computeIfAbsent(path, Route::new);
+      return exact.computeIfAbsent(path, _ -> route);
     }
     for (Route known : prefixes) {
       if (known.path().equals(path)) {
         return known;
       }
     }
-    Route route = new Route(path);
     prefixes.add(route);
     prefixes.sort((a, b) -> Integer.compare(b.path().length(), a.path().length()));
     return route;
   }
 
-  /// Adds a route for one path element between a prefix and a suffix: `/v1/query/` … `/execute`.
-  public Route between(String prefix, String suffix) {
-    Route route = new Route(prefix);
-    suffixed.add(new Suffixed(prefix, suffix, route));
+  /// Adds a route for one path element between a prefix and a suffix: `/v1/query/{id}`, `/execute`.
+  public Route between(String template, String suffix) {
+    Route route = new Route(template + suffix);
+    suffixed.add(new Suffixed(route.path(), suffix, route));
     return route;
   }
 
   /// Adds a route that is looked up before all others. No other route may begin with its path.
-  public Route preferred(String prefix) {
-    Route route = at(prefix);
+  public Route preferred(String template) {
+    Route route = at(template);
     preferred = route;
     return route;
   }

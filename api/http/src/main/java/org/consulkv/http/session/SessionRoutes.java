@@ -7,6 +7,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.SessionJson;
@@ -26,15 +27,36 @@ public final class SessionRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/session/create").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::create),
-            routes.at("/v1/session/destroy/").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy),
             routes
-                .at("/v1/session/renew/")
+                .at("/v1/session/create")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::create)
+                .describe("createSession", "Create a session", ApiType.CREATED)
+                .documentsBody(ApiType.SESSION),
+            routes
+                .at("/v1/session/destroy/{id}")
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::destroy)
+                .describe("destroySession", "End a session", ApiType.BOOL),
+            routes
+                .at("/v1/session/renew/{id}")
                 .timedAs(SampleMetric.SESSION_RENEW)
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew),
-            routes.at("/v1/session/info/").onBlockingGet(Guard.FILTERED, this::info),
-            routes.at("/v1/session/node/").onBlockingGet(Guard.FILTERED, this::node),
-            routes.at("/v1/session/list").onBlockingGet(Guard.FILTERED, this::list))
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew)
+                .describe(
+                    "renewSession",
+                    "Restart the time to live of a session",
+                    ApiType.SESSION.list()),
+            routes
+                .at("/v1/session/info/{id}")
+                .onBlockingGet(Guard.FILTERED, this::info)
+                .describe("readSession", "Read a session", ApiType.SESSION.list()),
+            routes
+                .at("/v1/session/node/{node}")
+                .onBlockingGet(Guard.FILTERED, this::node)
+                .describe(
+                    "listNodeSessions", "List the sessions of a node", ApiType.SESSION.list()),
+            routes
+                .at("/v1/session/list")
+                .onBlockingGet(Guard.FILTERED, this::list)
+                .describe("listSessions", "List all sessions", ApiType.SESSION.list()))
         .forEach(
             route -> route.with(Route.Trait.ERRORS_CARRY_META, Route.Trait.REFUSES_NAMESPACES));
   }

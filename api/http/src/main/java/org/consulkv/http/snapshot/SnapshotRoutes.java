@@ -17,6 +17,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.cluster.migration.ConsulExport;
 import org.consulkv.server.cluster.migration.ConversionReport;
 import org.consulkv.server.cluster.operator.ScheduleStatus;
@@ -41,16 +43,31 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     routes
         .at("/v1/snapshot")
         .on("GET", Guard.ACL_WRITE, this::save)
+        .describe("saveSnapshot", "Save a snapshot of the state", ApiType.BYTES)
+        .takes(Parameter.STALE, Parameter.FORMAT_SNAPSHOT)
+        .documentsHeader("X-Consul-Index")
         .on("PUT", Guard.ACL_WRITE, this::restore)
+        .describe("restoreSnapshot", "Replace the state by a snapshot")
+        .takes(Parameter.FORCE)
+        .documentsBody(ApiType.BYTES)
         .with(Route.Trait.STREAMS_BODY);
     // Not a parameter of /v1/snapshot: Consul would ignore it and restore the snapshot.
     routes
         .at("/v1/snapshot/follow")
         .on("PUT", Guard.ACL_WRITE, this::follow)
+        .describe(
+            "followSnapshot",
+            "Update the state from a snapshot of the cluster that it replaces",
+            ApiType.OBJECT)
+        .takes(Parameter.OVERWRITE)
+        .documentsBody(ApiType.BYTES)
         .with(Route.Trait.STREAMS_BODY);
     routes
         .at("/v1/internal/ui/snapshot-schedule")
-        .on("GET", Guard.byOperation("operator:read"), SnapshotRoutes::schedule)
+        .on("GET", Guard.LEFT_TO_OPERATION, SnapshotRoutes::schedule)
+        .describe(
+            "uiReadSnapshotSchedule", "Read the results of scheduled snapshots", ApiType.OBJECT)
+        .documentsPermission("operator:read")
         .answeredBy(Route.Scope.LEADER);
   }
 
@@ -62,11 +79,12 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   private void save(ApiRequest request) {
     // The only parameter of reads that this endpoint supports is `stale`; others are ignored.
     Consistency consistency =
-        request.query().has("stale") ? Consistency.STALE : Consistency.DEFAULT;
+        request.query().has(Parameter.STALE) ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
     var save =
         new SnapshotOperations.Save(
-            request.capabilities().snapshots(), target(request.query().first("format")));
+            request.capabilities().snapshots(),
+            target(request.query().first(Parameter.FORMAT_SNAPSHOT)));
     request.api().routing().require(request);
     reading.afterBarrier(
         request, options, () -> request.run(save, export -> send(request, options, export)));
@@ -98,7 +116,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     request.send(reply.longBody(export.archive()::writeTo).uncompressed());
   }
 
-  private static boolean flag(ApiRequest request, String name) {
+  private static boolean flag(ApiRequest request, Parameter name) {
     return switch (request.query().value(name).orElse("false")) {
       case "", "true" -> true;
       case "false" -> false;
@@ -107,7 +125,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   }
 
   private void restore(ApiRequest request) {
-    boolean force = flag(request, "force");
+    boolean force = flag(request, Parameter.FORCE);
     request.run(
         new SnapshotOperations.Restore(
             request.capabilities().snapshots(), archive(request), spool, force),
@@ -115,7 +133,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   }
 
   private void follow(ApiRequest request) {
-    boolean overwrite = flag(request, "overwrite");
+    boolean overwrite = flag(request, Parameter.OVERWRITE);
     request.respond(
         new SnapshotOperations.Follow(
             request.capabilities().snapshots(), archive(request), spool, overwrite),

@@ -8,6 +8,8 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.format.json.JsonType;
@@ -18,8 +20,17 @@ public final class StatusRoutes {
   private StatusRoutes() {}
 
   public static void addTo(Routes routes) {
-    routes.at("/v1/status/leader").on("GET", Guard.NONE, of(RaftOperations.Leader::new, TEXT));
-    routes.at("/v1/status/peers").on("GET", Guard.NONE, of(RaftOperations.Peers::new, TEXTS));
+    routes
+        .at("/v1/status/leader")
+        .on("GET", Guard.NONE, of(RaftOperations.Leader::new, TEXT))
+        .describe(
+            "readLeader", "Read the address of the leader; empty if there is none", ApiType.STRING)
+        .takes(Parameter.STALE);
+    routes
+        .at("/v1/status/peers")
+        .on("GET", Guard.NONE, of(RaftOperations.Peers::new, TEXTS))
+        .describe("listPeers", "List the addresses of the voting servers", ApiType.STRING.list())
+        .takes(Parameter.STALE);
   }
 
   private static <R> Route.Endpoint of(

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 
 /// A stream of the changes below a key prefix. Servers answer its polls with encoded events
@@ -21,7 +22,7 @@ final class ChangeStream extends EventStream {
   ChangeStream(ApiRequest request, EventFormat format) {
     super(request, format);
     String header = request.header(LAST_EVENT_ID);
-    String index = request.query().first("index");
+    String index = request.query().first(Parameter.INDEX);
     position =
         header.isEmpty()
             ? ChangeId.parse(index.isEmpty() ? "0" : index, "index").text()
@@ -30,7 +31,7 @@ final class ChangeStream extends EventStream {
 
   static boolean isRequested(ApiRequest request) {
     return request.route().path().equals("/v1/kv/")
-        && request.query().has("recurse")
+        && request.query().has(Parameter.RECURSE)
         && OTHER_RESULTS.stream().noneMatch(request.query()::has);
   }
 
@@ -47,7 +48,7 @@ final class ChangeStream extends EventStream {
   /// pause of large blocking queries does not apply.
   @Override
   boolean pausesAfterChanges() {
-    return request.query().has("passing");
+    return request.query().has(Parameter.PASSING_KEY);
   }
 
   @Override

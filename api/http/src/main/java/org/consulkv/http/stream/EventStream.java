@@ -19,6 +19,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.schema.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +72,7 @@ public abstract sealed class EventStream implements PendingResponse
   EventStream(ApiRequest request, EventFormat format) {
     this.request = request;
     this.format = format;
-    Duration requested = ReadOptions.maxWait(request.query().first("wait"));
+    Duration requested = ReadOptions.maxWait(request.query().first(Parameter.WAIT));
     wait = requested.isPositive() ? Collections.max(List.of(requested, MIN_WAIT)) : DEFAULT_WAIT;
   }
 
@@ -89,7 +90,7 @@ public abstract sealed class EventStream implements PendingResponse
     if (format == null) {
       return false;
     }
-    if (request.query().has("raw")) {
+    if (request.query().has(Parameter.RAW)) {
       throw ApiRequest.badRequest("Cannot specify ?raw for a stream");
     }
     EventStream stream =

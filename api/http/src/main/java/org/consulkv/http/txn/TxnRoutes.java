@@ -9,6 +9,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
@@ -47,7 +49,13 @@ public final class TxnRoutes {
 
   /// @param maxBodyBytes `limits.txn_max_req_len`
   public void addTo(Routes routes, long maxBodyBytes) {
-    routes.at("/v1/txn").on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes);
+    routes
+        .at("/v1/txn")
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put, maxBodyBytes)
+        .describe("runTransaction", "Run several operations atomically", ApiType.TXN_RESPONSE)
+        .takes(Parameter.DETAILS, Parameter.STALE, Parameter.CONSISTENT)
+        .documentsBody(ApiType.TXN_OPERATION.list().or(ApiType.CONDITIONAL_TXN))
+        .documentsStatus(409);
   }
 
   private void put(ApiRequest request) {
@@ -56,7 +64,7 @@ public final class TxnRoutes {
     try {
       transaction =
           new TxnBody(request, datacenter, maxValueBytes, maxOperations)
-              .read(body, request.query().has("details"));
+              .read(body, request.query().has(Parameter.DETAILS));
     } catch (JsonDecodeException e) {
       throw ApiRequest.badRequest("Failed to parse body: " + e.getMessage());
     }

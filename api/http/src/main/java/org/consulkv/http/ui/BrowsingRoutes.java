@@ -16,6 +16,8 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.overview.HealthSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
 import org.consulkv.server.discovery.overview.RuleReports;
@@ -68,18 +70,44 @@ public final class BrowsingRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.at("/v1/internal/ui/health").onBlockingGet(Guard.FILTERED, this::health);
+    routes
+        .at("/v1/internal/ui/health")
+        .onBlockingGet(Guard.FILTERED, this::health)
+        .describe("uiReadHealth", "Summarize the health of nodes and services", ApiType.OBJECT);
     // Named so that an entry of block_endpoints for folders also hides these keys.
-    routes.at("/v1/internal/ui/folder-health").onBlockingGet(Guard.FILTERED, this::keyHealth);
-    routes.at("/v1/internal/ui/folder").onBlockingGet(Guard.FILTERED, this::folder);
-    routes.at("/v1/internal/ui/entries").onBlockingGet(Guard.FILTERED, this::entries);
+    routes
+        .at("/v1/internal/ui/folder-health")
+        .onBlockingGet(Guard.FILTERED, this::keyHealth)
+        .describe("uiReadKeyHealth", "Summarize the health of keys", ApiType.OBJECT)
+        .takes(Parameter.AFTER, Parameter.ALL);
+    routes
+        .at("/v1/internal/ui/folder")
+        .onBlockingGet(Guard.FILTERED, this::folder)
+        .describe("uiReadFolder", "Read a page of a folder of keys", ApiType.OBJECT)
+        .takes(
+            Parameter.PREFIX,
+            Parameter.OFFSET,
+            Parameter.SEARCH,
+            Parameter.VALUES,
+            Parameter.FAILING);
+    routes
+        .at("/v1/internal/ui/entries")
+        .onBlockingGet(Guard.FILTERED, this::entries)
+        .describe("uiListEntries", "Read a batch of the entries below a prefix", ApiType.ANY)
+        .takes(Parameter.PREFIX, Parameter.AFTER);
     // Denies before memory is reserved for the body, and before the wait for the leader.
     Guard aclRead = Guard.on(Resource.ACL, Access.READ);
     routes
         .at("/v1/internal/ui/check-rules")
         .on("POST", aclRead, BrowsingRoutes::checkRules)
+        .describe("uiCheckRules", "Check the syntax of rules", ApiType.OBJECT)
+        .documentsBody(ApiType.TEXT)
         .answeredBy(Route.Scope.SERVER);
-    routes.at("/v1/internal/ui/token-rules/").on("GET", aclRead, this::tokenRules);
+    routes
+        .at("/v1/internal/ui/token-rules/{id}")
+        .on("GET", aclRead, this::tokenRules)
+        .describe("uiReadTokenRules", "Read the merged rules of a token", ApiType.OBJECT)
+        .takes(Parameter.NAME);
   }
 
   private void health(ApiRequest request) {
@@ -87,38 +115,41 @@ public final class BrowsingRoutes {
   }
 
   private void keyHealth(ApiRequest request) {
-    String after = request.query().first("after");
+    String after = request.query().first(Parameter.AFTER);
     if (after.length() % 2 != 0 || !after.chars().allMatch(HexFormat::isHexDigit)) {
       throw ApiRequest.badRequest("Invalid after: must be the field Next of the previous page");
     }
     var last = new Key(Bytes.owning(HexFormat.of().parseHex(after)));
-    var read = new KeyHealthSummary(last, request.query().has("all"), KeyHealthSummary.PAGE_KEYS);
+    var read =
+        new KeyHealthSummary(last, request.query().has(Parameter.ALL), KeyHealthSummary.PAGE_KEYS);
     reading.answer(request, read, KEY_HEALTH);
   }
 
   private void folder(ApiRequest request) {
     QueryString query = request.query();
-    String offset = query.value("offset").orElse("0");
+    String offset = query.value(Parameter.OFFSET).orElse("0");
     if (!offset.matches("[0-9]{1,18}")) {
       throw ApiRequest.badRequest("Invalid offset: must be a number that is not negative");
     }
     var page =
         new FolderPage(
             prefix(request),
-            query.first("search"),
-            query.has("values"),
-            query.has("failing"),
+            query.first(Parameter.SEARCH),
+            query.has(Parameter.VALUES),
+            query.has(Parameter.FAILING),
             Long.parseLong(offset));
     reading.answer(request, page, FOLDER);
   }
 
   private void entries(ApiRequest request) {
     reading.answer(
-        request, new EntryBatch(prefix(request), Key.of(request.query().first("after"))), ENTRIES);
+        request,
+        new EntryBatch(prefix(request), Key.of(request.query().first(Parameter.AFTER))),
+        ENTRIES);
   }
 
   private static Key prefix(ApiRequest request) {
-    return Key.of(request.query().first("prefix"));
+    return Key.of(request.query().first(Parameter.PREFIX));
   }
 
   private static void checkRules(ApiRequest request) {
@@ -134,7 +165,7 @@ public final class BrowsingRoutes {
         new RuleReports.OfToken(
             request.capabilities().aclResolver(),
             request.restText(),
-            request.query().first("name"));
+            request.query().first(Parameter.NAME));
     reading.afterBarrier(
         request,
         options,

@@ -13,6 +13,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.overview.NodeSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
@@ -49,20 +51,47 @@ public final class UiRoutes {
 
   public void addTo(Routes routes) {
     List.of(
-            routes.at("/v1/internal/ui/nodes").onBlockingGet(Guard.FILTERED, this::nodes),
-            routes.at("/v1/internal/ui/node/").onBlockingGet(Guard.FILTERED, this::node),
-            routes.at("/v1/internal/ui/services").onBlockingGet(Guard.FILTERED, this::services),
+            routes
+                .at("/v1/internal/ui/nodes")
+                .onBlockingGet(Guard.FILTERED, this::nodes)
+                .describe(
+                    "uiListNodes",
+                    "List the nodes with their services and checks",
+                    ApiType.OBJECT.list())
+                .takes(Parameter.FILTER),
+            routes
+                .at("/v1/internal/ui/node/{node}")
+                .onBlockingGet(Guard.FILTERED, this::node)
+                .describe("uiReadNode", "Read a node with its services and checks", ApiType.OBJECT),
+            routes
+                .at("/v1/internal/ui/services")
+                .onBlockingGet(Guard.FILTERED, this::services)
+                .describe("uiListServices", "Summarize each service", ApiType.OBJECT.list())
+                .takes(Parameter.FILTER),
             routes
                 .at("/v1/internal/ui/catalog-overview")
-                .onBlockingGet(Guard.byOperation("operator:read"), this::overview))
+                .onBlockingGet(Guard.LEFT_TO_OPERATION, this::overview)
+                .describe(
+                    "uiReadOverview", "Count nodes, services and checks by status", ApiType.OBJECT)
+                .documentsPermission("operator:read"))
         .forEach(route -> route.with(Route.Trait.ERRORS_CARRY_META));
-    Guard read = Guard.byOperation("service:read");
     // A denial takes precedence over the errors about `?kind`.
     routes
-        .at("/v1/internal/ui/service-topology/")
-        .onBlockingGet(Guard.on(Resource.SERVICE, Access.READ), this::topology);
-    routes.at("/v1/internal/ui/gateway-services-nodes/").onBlockingGet(read, this::gatewayServices);
-    routes.at("/v1/internal/ui/gateway-intentions/").onBlockingGet(read, this::gatewayIntentions);
+        .at("/v1/internal/ui/service-topology/{service}")
+        .onBlockingGet(Guard.on(Resource.SERVICE, Access.READ), this::topology)
+        .describe("uiReadTopology", "List upstreams and downstreams", ApiType.OBJECT)
+        .takes(Parameter.KIND);
+    routes
+        .at("/v1/internal/ui/gateway-services-nodes/{gateway}")
+        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayServices)
+        .describe("uiListGatewayServices", "Summarize a gateway's services", ApiType.OBJECT.list())
+        .documentsPermission("service:read");
+    routes
+        .at("/v1/internal/ui/gateway-intentions/{gateway}")
+        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayIntentions)
+        .describe(
+            "uiListGatewayIntentions", "List a gateway's intentions", ApiType.INTENTION.list())
+        .documentsPermission("service:read");
     routes
         .at("/v1/internal/ui/metrics-proxy/")
         .on(
@@ -75,10 +104,10 @@ public final class UiRoutes {
 
   private void topology(ApiRequest request) {
     String service = required(request, "service name");
-    if (!request.query().has("kind")) {
+    if (!request.query().has(Parameter.KIND)) {
       throw ApiRequest.badRequest("Missing service kind");
     }
-    String kind = request.query().first("kind");
+    String kind = request.query().first(Parameter.KIND);
     if (!kind.isEmpty() && !kind.equals(Service.INGRESS_GATEWAY)) {
       throw ApiRequest.badRequest(
           "Unsupported service kind " + Quoting.go(kind) + ": must be empty or ingress-gateway");
@@ -99,7 +128,7 @@ public final class UiRoutes {
 
   private void nodes(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    var filter = Filter.parse(request.query().first("filter"), NodeSummary.SELECTORS);
+    var filter = Filter.parse(request.query().first(Parameter.FILTER), NodeSummary.SELECTORS);
     reading.answer(request, options, new OverviewReads.Nodes(filter), NODES);
   }
 
@@ -111,7 +140,7 @@ public final class UiRoutes {
 
   private void services(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    var filter = Filter.parse(request.query().first("filter"), CatalogSelectors.HEALTH);
+    var filter = Filter.parse(request.query().first(Parameter.FILTER), CatalogSelectors.HEALTH);
     reading.answer(request, options, new OverviewReads.Services(filter, datacenter), SERVICES);
   }
 

@@ -1,0 +1,240 @@
+package org.consulkv.http.schema;
+
+import static org.consulkv.http.schema.ApiType.BOOL;
+import static org.consulkv.http.schema.ApiType.FLAG;
+import static org.consulkv.http.schema.ApiType.INT;
+import static org.consulkv.http.schema.ApiType.STRING;
+import static org.consulkv.http.schema.ApiType.UINT64;
+
+/// The query parameters of the API. A route declares those that it takes, and its endpoint reads
+/// them by the same constants. A name with several meanings has one constant for each.
+public enum Parameter {
+  ACQUIRE("acquire", STRING, "Acquires the lock for this session."),
+  ADDRESS("address", STRING, "The server's address with its port."),
+  AFTER("after", STRING, "Continues after this key."),
+  ALL("all", FLAG, "Also names the keys that are passing."),
+  AT(
+      "at",
+      STRING,
+      "A point in the history: an index, a time in RFC 3339 format, an age such as \"5m\", or"
+          + " \"now\"."),
+  AT_ROLLBACK("at", STRING, AT.description),
+  AUTHMETHOD("authmethod", STRING, "Only those of this auth method."),
+  BY("by", STRING, "Whether the names are those of the \"source\" or the \"destination\"."),
+  CACHED("cached", FLAG, "Accepts a response from the agent's cache."),
+  CAS("cas", INT, "Writes only if this is the current ModifyIndex; 0 if the entry must not exist."),
+  CAS_ROLLBACK(
+      "cas",
+      INT,
+      "Changes nothing, with status 409, if a key has changed since the preview with this Index."),
+  CAS_SYNC(
+      "cas",
+      INT,
+      "Changes nothing, with status 409, if a key has changed since the list of the prefix had this"
+          + " index."),
+  CHECK(
+      "check",
+      STRING,
+      "Binds the key to a check: ID on the agent's node, or NODE/ID. May be repeated."),
+  CHECK_TTL(
+      "check-ttl",
+      STRING,
+      "Gives the key its own check, which is critical after this time without a heartbeat."),
+  COMPILE_DC(
+      "compile-dc", STRING, "The datacenter from whose point of view the chain is compiled."),
+  CONNECT("connect", BOOL, "Returns proxies and native instances of the service mesh."),
+  CONSISTENT("consistent", FLAG, "Confirms the leader before reading, as the default does."),
+  COUNT("count", FLAG, "Returns the number of results."),
+  CURSOR("cursor", STRING, "Continues after the page that returned this X-Consul-Next-Cursor."),
+  DC("dc", STRING, "The datacenter; by default the agent's."),
+  DELETE_AFTER(
+      "delete-after",
+      STRING,
+      "Deletes the key after it was critical for this time, such as \"10m\"."),
+  DEPTH("depth", INT, "Only this many levels below the prefix."),
+  DESTINATION("destination", STRING, "The name of the destination service."),
+  DETAILS(
+      "details",
+      FLAG,
+      "Adds the time to live and the fencing number; reads also add the health of keys with"
+          + " checks."),
+  DETAILS_HEALTH("details", FLAG, "Adds Since, ChangeCount, Flapping and Changes to each check."),
+  ENABLE("enable", BOOL, "Whether maintenance begins or ends."),
+  EXPANDED("expanded", BOOL, "Adds the policies and roles of the token."),
+  EXPECT_BODY(
+      "expect-body",
+      STRING,
+      "A regular expression that the response body of the HTTP check must match."),
+  EXPECT_STATUS(
+      "expect-status",
+      STRING,
+      "The status codes with which the HTTP check passes, separated by commas."),
+  FAILING("failing", FLAG, "Only keys that are not passing, also in subfolders."),
+  FILTER("filter", STRING, "Only results that match this expression."),
+  FILTER_KEYS("filter", STRING, "Only keys that match this expression."),
+  FLAGS("flags", UINT64, "A number that is stored with the value."),
+  FORCE(
+      "force", BOOL, "Restores a snapshot of HashiCorp Consul even if protections would be lost."),
+  FORMAT_HEALTH("format", STRING, "\"text\" for only the status."),
+  FORMAT_METRICS("format", STRING, "\"prometheus\" for that text format."),
+  FORMAT_SNAPSHOT(
+      "format",
+      STRING,
+      "\"consul\" for a file that HashiCorp Consul can restore, or as in \"consul-1.7\" for a"
+          + " release before 1.10; with the suffix \"-detached\" if it is not in the pool yet."),
+  GLOBAL("global", BOOL, "Adds all other datacenters."),
+  GRACE(
+      "grace",
+      STRING,
+      "The time after binding in which failures of the key's own check do not count."),
+  GRPC(
+      "grpc",
+      STRING,
+      "Gives the key its own gRPC check of this address. {value} in place of HOST:PORT stands for"
+          + " the key's value."),
+  GRPC_USE_TLS("grpc-use-tls", BOOL, "Connects the gRPC check with TLS."),
+  HASH("hash", STRING, "Waits until X-Consul-ContentHash differs from this."),
+  HTTP(
+      "http",
+      STRING,
+      "Gives the key its own HTTP check of this URL. {value} in place of HOST:PORT stands for the"
+          + " key's value."),
+  ID("id", STRING, "The server's id."),
+  INDEX("index", UINT64, "Waits for a result that is newer than this X-Consul-Index."),
+  INTERVAL(
+      "interval", STRING, "The time between two runs of the key's own check; \"10s\" by default."),
+  KEYS("keys", FLAG, "Returns only the names of the keys below the prefix."),
+  KIND("kind", STRING, "The kind of the service; empty for an ordinary one."),
+  LEADER("leader", FLAG, "Ignores discovery_max_stale."),
+  LIMIT("limit", INT, "Returns at most this many results."),
+  LIMIT_KEYS("limit", INT, "Returns at most this many keys."),
+  LOCAL_ONLY("local-only", BOOL, "Asks only the local pool."),
+  LOGJSON("logjson", FLAG, "Formats lines as JSON."),
+  LOGLEVEL("loglevel", STRING, "The lowest level: trace, debug, info, warn or error."),
+  MAX_STALE("max_stale", STRING, "Accepts a stale result up to this age, such as \"5s\"."),
+  MESSAGE(
+      "message", STRING, "The reason for the change, which the history keeps; at most 1024 bytes."),
+  MODE("mode", STRING, "\"standby\", \"serving\" or \"paused\"."),
+  NAME("name", STRING, "Only for this name."),
+  NAME_SERVICES("name", STRING.list(), "The names of services."),
+  NEAR("near", STRING, "Sorts by the round-trip time from this node; \"_agent\" for the agent's."),
+  NODE("node", STRING, "Only to nodes that match this regular expression."),
+  NODE_META("node-meta", STRING.list(), "Only nodes with this metadata, as \"key:value\"."),
+  NOTE("note", STRING, "The output of the check."),
+  NO_CHECKS(
+      "no-checks",
+      BOOL,
+      "Removes the checks of the key. Without any parameter for checks, the key keeps them."),
+  OFFSET("offset", INT, "Skips this many results."),
+  OVERWRITE(
+      "overwrite",
+      BOOL,
+      "Discards the changes since the previous copy, which otherwise result in status 409."),
+  PASSING("passing", BOOL, "Only instances whose checks all pass."),
+  PASSING_KEY("passing", BOOL, "Only keys whose checks all pass, and keys without checks."),
+  PEM("pem", BOOL, "Returns the certificates as PEM text."),
+  POLICY("policy", STRING, "Only those with the policy of this id."),
+  PREFIX("prefix", STRING, "The prefix of the keys."),
+  PRETTY("pretty", FLAG, "Indents JSON."),
+  PROBE_FROM(
+      "probe-from",
+      STRING,
+      "Who runs the key's own check: \"agent\", which receives this request and is the default, or"
+          + " \"servers\"."),
+  PRUNE("prune", FLAG, "Also removes the member from the list."),
+  RAW("raw", FLAG, "Returns only the value, not encoded."),
+  REASON("reason", STRING, "The reason for the maintenance."),
+  RECURSE("recurse", FLAG, "Treats the key as a prefix."),
+  REJECT_BODY(
+      "reject-body",
+      STRING,
+      "A regular expression that the response body of the HTTP check must not match."),
+  RELAY_FACTOR(
+      "relay-factor",
+      INT,
+      "Through how many other members, from 0 to 5, each one also sends its answer."),
+  RELEASE("release", STRING, "Releases the lock of this session."),
+  REPLACE_EXISTING_CHECKS(
+      "replace-existing-checks",
+      BOOL,
+      "Removes the checks of the service that the request does not contain."),
+  ROLE("role", STRING, "Only those with the role of this id."),
+  SEARCH("search", STRING, "Only keys that contain this text."),
+  SECONDS("seconds", INT, "The length of the recording, from 1 to 300."),
+  SEGMENT("segment", STRING, "The network segment. Only the default one exists."),
+  SEPARATOR(
+      "separator",
+      STRING,
+      "With keys: cuts each key after the first occurrence of this text below the prefix."),
+  SEPARATOR_HEALTH(
+      "separator",
+      STRING,
+      "Cuts each key after the first occurrence of this text below the prefix."),
+  SEPERATOR("seperator", STRING, "The former spelling of separator."),
+  SEPERATOR_HEALTH("seperator", STRING, "The former spelling of separator."),
+  SERVICE("service", STRING, "Only to nodes with a service that matches this regular expression."),
+  SERVICENAME("servicename", STRING, "Only those with the identity of this service."),
+  SERVICE_MAINTENANCE(
+      "service", STRING, "The ID of an instance on the node; without it, the whole node."),
+  SOURCE("source", STRING, "The name of the source service."),
+  SOURCE_TYPE("source-type", STRING, "The type of the source: \"consul\"."),
+  STALE("stale", FLAG, "Lets any server answer from its own state, also without a leader."),
+  STATUS("status", STRING, "\"passing\" (the default), \"warning\" or \"critical\"."),
+  TAG("tag", STRING.list(), "Only instances with all of these tags."),
+  TAG_EVENT("tag", STRING, "With service: only where a tag matches this regular expression."),
+  TCP(
+      "tcp",
+      STRING,
+      "Gives the key its own TCP check of this address. {value} in place of HOST:PORT stands for"
+          + " the key's value."),
+  TIMEOUT("timeout", STRING, "The time limit for one run of the key's own check."),
+  TLS_SKIP_VERIFY("tls-skip-verify", BOOL, "Accepts any certificate in the key's own check."),
+  TRY_TLS("try-tls", FLAG, "Also calls the servers of Consul with this server's TLS settings."),
+  TTL("ttl", STRING, "The time to live, such as \"30s\"."),
+  VALUES("values", FLAG, "Also searches the values."),
+  WAIT(
+      "wait",
+      STRING,
+      "The longest wait of a blocking query, or the time between the heartbeats of a stream, such"
+          + " as \"30s\"."),
+  WAN("wan", FLAG, "Uses the WAN pool.");
+
+  private final String key;
+
+  @SuppressWarnings("ImmutableEnumChecker") // Schemas are immutable.
+  private final Schema type;
+
+  private final String description;
+
+  Parameter(String key, Schema type, String description) {
+    this.key = key;
+    this.type = type;
+    this.description = description;
+  }
+
+  /// The name in the query.
+  public String key() {
+    return key;
+  }
+
+  @Override
+  public String toString() {
+    return key;
+  }
+
+  public Schema type() {
+    return type;
+  }
+
+  public String description() {
+    return description;
+  }
+
+  /// Whether the endpoints that take this parameter refuse a request without it.
+  public boolean isRequired() {
+    return switch (this) {
+      case AT_ROLLBACK, BY, DESTINATION, ENABLE, MODE, NAME_SERVICES, SECONDS, SOURCE -> true;
+      default -> false;
+    };
+  }
+}
