@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.consulkv.node.takeover.Mode;
-import org.consulkv.node.takeover.Visibility;
+import org.consulkv.node.takeover.ModeController;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
@@ -22,12 +22,12 @@ class AutomaticStandbyTest {
   void aServerThatHasServedOnlyRaisesAnAlarmAlsoAfterARestart() throws Exception {
     try (var consul = consulServer()) {
       try (var server = start()) {
-        visibility(server).called("127.0.0.1:1");
+        modeController(server).called("127.0.0.1:1");
         assertThat(modeBeside(consul, server)).isEqualTo(Mode.SERVING);
       }
       try (var server = start()) {
         assertThat(modeBeside(consul, server)).isEqualTo(Mode.SERVING);
-        assertThat(visibility(server).isVisible()).isTrue();
+        assertThat(modeController(server).isVisible()).isTrue();
       }
     }
   }
@@ -42,21 +42,22 @@ class AutomaticStandbyTest {
       assertThat(modeBeside(consul, server)).isEqualTo(Mode.STANDBY);
     }
     try (var server = start()) {
-      assertThat(visibility(server).mode()).isEqualTo(Mode.STANDBY);
-      assertThat(visibility(server).isVisible()).isFalse();
+      assertThat(modeController(server).mode()).isEqualTo(Mode.STANDBY);
+      assertThat(modeController(server).isVisible()).isFalse();
       server.agent.takeover().orElseThrow().choose(Mode.SERVING).join();
     }
     try (var server = start()) {
-      assertThat(visibility(server).isVisible()).isTrue();
+      assertThat(modeController(server).isVisible()).isTrue();
     }
   }
 
   /// Returns the mode after the server has either raised the alarm or gone to standby.
   private static Mode modeBeside(ConsulAgent consul, TestAgent server) {
     server.agent.join(consul.gossip, false);
-    Visibility visibility = visibility(server);
-    Await.until(() -> visibility.conflicts().contains("old") || visibility.mode() != Mode.SERVING);
-    return visibility.mode();
+    ModeController modeController = modeController(server);
+    Await.until(
+        () -> modeController.conflicts().contains("old") || modeController.mode() != Mode.SERVING);
+    return modeController.mode();
   }
 
   private ConsulAgent consulServer() throws IOException {
@@ -73,7 +74,7 @@ class AutomaticStandbyTest {
             .formatted(folder));
   }
 
-  private static Visibility visibility(TestAgent server) {
-    return server.agent.takeover().orElseThrow().visibility();
+  private static ModeController modeController(TestAgent server) {
+    return server.agent.takeover().orElseThrow().modeController();
   }
 }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.node.autojoin.AddressDiscovery;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.machine.Await;
@@ -106,7 +106,7 @@ class KubernetesJoinTest {
     String entry =
         "provider=k8s kubeconfig=" + kubernetes.kubeconfig(cluster, user) + " " + settings;
     return new AddressDiscovery(Map.of(), new SystemClock())
-        .addresses(Discovery.parse(entry).orElseThrow());
+        .addresses(AutoJoinEntry.parse(entry).orElseThrow());
   }
 
   private void pod(

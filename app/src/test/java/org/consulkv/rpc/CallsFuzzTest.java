@@ -22,13 +22,13 @@ import org.consulkv.node.cluster.CallsCodec;
 import org.consulkv.node.cluster.MemberCalls;
 import org.consulkv.node.connect.CaCalls;
 import org.consulkv.node.connect.ConfigCalls;
+import org.consulkv.node.diagnostics.DiagnosticsCalls;
 import org.consulkv.node.keycheck.KeyCheckCalls;
 import org.consulkv.node.maintenance.MaintenanceCalls;
 import org.consulkv.node.query.QueryCalls;
 import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.node.takeover.TakeoverCalls;
 import org.consulkv.node.tls.AutoEncryptCalls;
-import org.consulkv.node.vitals.VitalsCalls;
 import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCodec;
 import org.consulkv.state.catalog.CatalogCodec;
@@ -66,7 +66,7 @@ public class CallsFuzzTest extends FuzzTarget {
           MemberCalls.class,
           QueryCalls.class,
           TakeoverCalls.class,
-          VitalsCalls.class,
+          DiagnosticsCalls.class,
           CallsCodec.class,
           ResponsePartsCodec.class,
           AclCodec.class,

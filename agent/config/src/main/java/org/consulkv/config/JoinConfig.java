@@ -19,7 +19,7 @@ public record JoinConfig(Retry lan, Retry wan, boolean rejoinAfterLeave) {
   /// @param discoveries the entries that find further addresses
   /// @param max number of attempts after which the agent stops with an error; 0 for no limit
   public record Retry(
-      List<String> addresses, List<Discovery> discoveries, Duration interval, int max) {
+      List<String> addresses, List<AutoJoinEntry> discoveries, Duration interval, int max) {
 
     public Retry {
       addresses = List.copyOf(addresses);
@@ -42,16 +42,17 @@ public record JoinConfig(Retry lan, Retry wan, boolean rejoinAfterLeave) {
   private static Retry retry(
       ConfigValues values, Host host, String join, String interval, String max) {
     List<String> addresses = new ArrayList<>();
-    List<Discovery> discoveries = new ArrayList<>();
+    List<AutoJoinEntry> discoveries = new ArrayList<>();
     for (String entry : values.texts(join)) {
-      Optional<Discovery> discovery = discovery(join, entry);
+      Optional<AutoJoinEntry> discovery = discovery(join, entry);
       if (discovery.isPresent()) {
         discoveries.add(discovery.get());
       } else {
         addresses.addAll(host.starting() ? host.evaluateList(join, entry) : List.of(entry));
       }
     }
-    List<Discovery> supported = discoveries.stream().filter(Discovery::isSupported).toList();
+    List<AutoJoinEntry> supported =
+        discoveries.stream().filter(AutoJoinEntry::isSupported).toList();
     if (addresses.isEmpty() && supported.isEmpty() && !discoveries.isEmpty()) {
       throw new ConfigException(
           join
@@ -67,10 +68,10 @@ public record JoinConfig(Retry lan, Retry wan, boolean rejoinAfterLeave) {
     return new Retry(addresses, supported, pause, most);
   }
 
-  private static Optional<Discovery> discovery(String join, String entry) {
+  private static Optional<AutoJoinEntry> discovery(String join, String entry) {
     try {
-      Optional<Discovery> discovery = Discovery.parse(entry);
-      discovery.ifPresent(Discovery::validate);
+      Optional<AutoJoinEntry> discovery = AutoJoinEntry.parse(entry);
+      discovery.ifPresent(AutoJoinEntry::validate);
       return discovery;
     } catch (IllegalArgumentException e) {
       throw new ConfigException(join + ": " + e.getMessage());

@@ -10,6 +10,7 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.diagnostics.Diagnostics;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.LocalState;
@@ -20,7 +21,6 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
-import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -109,7 +109,7 @@ public interface Agent extends AutoCloseable {
   KeyringOperations keyrings();
 
   /// Examines this agent and its servers.
-  Vitals vitals();
+  Diagnostics diagnostics();
 
   /// Controls the use of the servers by Consul's agents; empty without `consul_clients.enabled`.
   default Optional<Takeover> takeover() {

@@ -18,6 +18,11 @@ import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.VerifiedServers;
 import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.node.diagnostics.CertificateProbe;
+import org.consulkv.node.diagnostics.Diagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCollector;
+import org.consulkv.node.diagnostics.ServerLinks;
+import org.consulkv.node.diagnostics.TokenProbe;
 import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.RemoteKeyCheckClient;
@@ -40,17 +45,12 @@ import org.consulkv.node.sync.CatalogRpcHandler;
 import org.consulkv.node.sync.RemoteCatalogClient;
 import org.consulkv.node.sync.RemoteCheckSource;
 import org.consulkv.node.sync.ServerCatalogClient;
+import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
-import org.consulkv.node.takeover.Visibility;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.AutoEncryptClient;
 import org.consulkv.node.tls.AutoEncryptHandler;
 import org.consulkv.node.tls.NodeClaims;
-import org.consulkv.node.vitals.CertificateProbe;
-import org.consulkv.node.vitals.ServerLinks;
-import org.consulkv.node.vitals.TokenProbe;
-import org.consulkv.node.vitals.Vitals;
-import org.consulkv.node.vitals.VitalsCollector;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -268,8 +268,8 @@ record ClusterNode(
             : serverNode.server().tokens());
   }
 
-  private Optional<Visibility> visibility() {
-    return Optional.ofNullable(serverNode).flatMap(ServerNode::visibility);
+  private Optional<ModeController> modeController() {
+    return Optional.ofNullable(serverNode).flatMap(ServerNode::modeController);
   }
 
   /// Assembles the operations of `consul migrate`; empty without `consul_clients.enabled`.
@@ -277,34 +277,35 @@ record ClusterNode(
   /// @param stop ends this agent
   Optional<Takeover> startTakeover(
       Supplier<AgentConfig> config, ClusterMembership cluster, Metrics metrics, Runnable stop) {
-    return visibility()
-        .map(visibility -> {
+    return modeController()
+        .map(modeController -> {
           Server server = server().orElseThrow();
           var takeover =
-              new Takeover(visibility, config, tls()::calls, cluster, servers, server, rpc, stop);
+              new Takeover(
+                  modeController, config, tls()::calls, cluster, servers, server, rpc, stop);
           takeover.addTo(rpcMethods);
           metrics.gauge(
-              GaugeMetric.MEMBERS_CONFLICTING_SERVERS, () -> visibility.conflicts().size());
+              GaugeMetric.MEMBERS_CONFLICTING_SERVERS, () -> modeController.conflicts().size());
           return takeover;
         });
   }
 
   /// Assembles the probes of this agent. A server also offers them to other agents.
-  Vitals startVitals(
+  Diagnostics startDiagnostics(
       Supplier<AgentConfig> config,
       ClusterMembership cluster,
       ServiceIdentities identities,
       Clock clock) {
-    var vitals =
-        new VitalsCollector(
+    var diagnostics =
+        new DiagnosticsCollector(
             config,
             server(),
-            () -> visibility().map(Visibility::conflicts).orElse(List.of()),
+            () -> modeController().map(ModeController::conflicts).orElse(List.of()),
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
             new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));
-    vitals.addTo(rpcMethods);
-    return vitals;
+    diagnostics.addTo(rpcMethods);
+    return diagnostics;
   }
 
   /// Transfers leadership and completes open requests. Completes when this agent may stop, and

@@ -17,6 +17,7 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.diagnostics.Diagnostics;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.node.keyring.DatacenterKeyrings;
 import org.consulkv.node.lifecycle.AgentDependencies;
@@ -41,7 +42,6 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
-import org.consulkv.node.vitals.Vitals;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -62,7 +62,7 @@ public final class RunningAgent implements Agent {
   private final ClusterMembership cluster;
   private final UserEvents events;
   private final DatacenterKeyrings keyrings;
-  private final Vitals vitals;
+  private final Diagnostics diagnostics;
   private final Optional<Takeover> takeover;
   private final ServiceIdentities identities;
   private final MaintenanceRelay maintenance;
@@ -120,7 +120,7 @@ public final class RunningAgent implements Agent {
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
     takeover = node.startTakeover(this::config, cluster, metrics, () -> ended.complete(0));
-    vitals = node.startVitals(this::config, cluster, identities, dependencies.clock());
+    diagnostics = node.startDiagnostics(this::config, cluster, identities, dependencies.clock());
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -282,8 +282,8 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
-  public Vitals vitals() {
-    return vitals;
+  public Diagnostics diagnostics() {
+    return diagnostics;
   }
 
   @Override

@@ -31,7 +31,7 @@ import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.snapshot.ScheduledSnapshots;
 import org.consulkv.node.takeover.Mode;
-import org.consulkv.node.takeover.Visibility;
+import org.consulkv.node.takeover.ModeController;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
@@ -76,7 +76,7 @@ final class ServerNode implements AutoCloseable {
   private final Optional<ServerMetadataFile> metadata;
   private final LeaderContactMetrics leaderContact;
   private final GracefulShutdown shutdown;
-  private final Optional<Visibility> visibility;
+  private final Optional<ModeController> modeController;
 
   /// @param rpcMethods the methods for calls from other agents
   private ServerNode(
@@ -92,7 +92,7 @@ final class ServerNode implements AutoCloseable {
       Optional<ServerMetadataFile> metadata,
       LeaderContactMetrics leaderContact,
       GracefulShutdown shutdown,
-      Optional<Visibility> visibility) {
+      Optional<ModeController> modeController) {
     this.rpcMethods = rpcMethods;
     this.rpc = rpc;
     this.servers = servers;
@@ -105,7 +105,7 @@ final class ServerNode implements AutoCloseable {
     this.metadata = metadata;
     this.leaderContact = leaderContact;
     this.shutdown = shutdown;
-    this.visibility = visibility;
+    this.modeController = modeController;
   }
 
   /// @param fatal receives the error that stopped the log permanently
@@ -141,10 +141,10 @@ final class ServerNode implements AutoCloseable {
     rollback.add(rpc::close);
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
     rollback.add(servers::close);
-    Optional<Visibility> visibility =
+    Optional<ModeController> modeController =
         config.consulClients().enabled()
             ? Optional.of(
-                new Visibility(
+                new ModeController(
                     cluster,
                     servers,
                     dependencies.identity().directory().map(DataDirectory::path),
@@ -175,7 +175,7 @@ final class ServerNode implements AutoCloseable {
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
     rollback.add(server::close);
     ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
-    visibility.ifPresent(it -> {
+    modeController.ifPresent(it -> {
       server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
       it.onHandover(server.capabilities().sessions()::suspendExpiry);
     });
@@ -243,7 +243,7 @@ final class ServerNode implements AutoCloseable {
                         Thread::startVirtualThread)),
             LeaderContactMetrics.start(server, metrics, dependencies.timers()),
             new GracefulShutdown(server, gate, dependencies.timers()),
-            visibility);
+            modeController);
     rollback.add(node::stopTasks);
     return node;
   }
@@ -407,8 +407,8 @@ final class ServerNode implements AutoCloseable {
   }
 
   /// Empty without `consul_clients.enabled`.
-  Optional<Visibility> visibility() {
-    return visibility;
+  Optional<ModeController> modeController() {
+    return modeController;
   }
 
   /// For calls to other agents.
@@ -430,7 +430,7 @@ final class ServerNode implements AutoCloseable {
   }
 
   private void stopTasks() {
-    visibility.ifPresent(Visibility::close);
+    modeController.ifPresent(ModeController::close);
     leaderContact.close();
     metadata.ifPresent(ServerMetadataFile::close);
     snapshots.ifPresent(ScheduledSnapshots::close);

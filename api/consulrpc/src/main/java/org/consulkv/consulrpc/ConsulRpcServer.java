@@ -6,7 +6,7 @@ import org.consulkv.consulrpc.subscribe.Subscriptions;
 import org.consulkv.consulrpc.transport.ConsulProtocol;
 import org.consulkv.http.HttpServer;
 import org.consulkv.node.Agent;
-import org.consulkv.node.takeover.Visibility;
+import org.consulkv.node.takeover.ModeController;
 import org.consulkv.ports.rpc.RpcMethods;
 
 /// Assembles the front end for Consul's client agents.
@@ -19,8 +19,8 @@ public final class ConsulRpcServer {
     RpcMethods methods = ConsulMethods.of(agent, http, api);
     var subscriptions = new Subscriptions(agent, api);
     var protocol = new ConsulProtocol(methods, api::stream, subscriptions::serve);
-    Visibility visibility = agent.takeover().orElseThrow().visibility();
-    agent.rpc().sharePortWith(new VisibleProtocol(protocol, visibility));
-    visibility.open();
+    ModeController modeController = agent.takeover().orElseThrow().modeController();
+    agent.rpc().sharePortWith(new VisibleProtocol(protocol, modeController));
+    modeController.open();
   }
 }

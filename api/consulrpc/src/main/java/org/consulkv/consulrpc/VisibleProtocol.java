@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import org.consulkv.node.takeover.Visibility;
+import org.consulkv.node.takeover.ModeController;
 import org.consulkv.rpc.ForeignConnection;
 import org.consulkv.rpc.ForeignProtocol;
 
@@ -14,13 +14,13 @@ import org.consulkv.rpc.ForeignProtocol;
 /// Threading: thread-safe.
 final class VisibleProtocol implements ForeignProtocol {
   private final ForeignProtocol protocol;
-  private final Visibility visibility;
+  private final ModeController modeController;
   private final ChannelGroup open = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
-  VisibleProtocol(ForeignProtocol protocol, Visibility visibility) {
+  VisibleProtocol(ForeignProtocol protocol, ModeController modeController) {
     this.protocol = protocol;
-    this.visibility = visibility;
-    visibility.onHidden(() -> {
+    this.modeController = modeController;
+    modeController.onHidden(() -> {
       for (Channel channel : open) {
         var _ = channel.close();
       }
@@ -31,6 +31,6 @@ final class VisibleProtocol implements ForeignProtocol {
   public boolean accept(int firstByte, ForeignConnection connection) {
     // Added before the check, so that a concurrent change closes it.
     open.add(connection.pipeline().channel());
-    return visibility.isVisible() && protocol.accept(firstByte, connection);
+    return modeController.isVisible() && protocol.accept(firstByte, connection);
   }
 }

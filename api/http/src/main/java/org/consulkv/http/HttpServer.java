@@ -40,7 +40,7 @@ import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.diagnostics.DiagnosticsRoutes;
-import org.consulkv.http.diagnostics.VitalsRoutes;
+import org.consulkv.http.diagnostics.DoctorRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.forward.ForwardTimeouts;
 import org.consulkv.http.forward.ForwardedRequestHandler;
@@ -334,7 +334,7 @@ public final class HttpServer implements AutoCloseable {
     new DiagnosticsRoutes(
             () -> agent.config().process().enableDebug(), WorkerThreads.of("diagnostics", 8))
         .addTo(routes);
-    new VitalsRoutes(agent.vitals()).addTo(routes);
+    new DoctorRoutes(agent.diagnostics()).addTo(routes);
     new TakeoverRoutes(agent.takeover()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);

@@ -26,6 +26,9 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.diagnostics.Diagnostics;
+import org.consulkv.node.diagnostics.Diagnostics.ServerDiagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCalls;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
 import org.consulkv.node.limit.RequestLimiter;
@@ -43,9 +46,6 @@ import org.consulkv.node.metrics.MetricsHistory;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.tls.AgentTls;
-import org.consulkv.node.vitals.Vitals;
-import org.consulkv.node.vitals.Vitals.ServerVitals;
-import org.consulkv.node.vitals.VitalsCalls;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
@@ -187,18 +187,18 @@ final class FakeAgent implements Agent {
   }
 
   @Override
-  public Vitals vitals() {
+  public Diagnostics diagnostics() {
     var own =
-        new VitalsCalls.AgentVitals(
+        new DiagnosticsCalls.AgentDiagnostics(
             "fake",
             true,
             0,
             0,
             1,
-            new VitalsCalls.Protection("", false, false, false, false),
-            new VitalsCalls.Disk("", 0, 0, 0, "", 0),
-            new VitalsCalls.Replica(true, true, 1, 0, 0, 0, 0, false, List.of()),
-            new VitalsCalls.Backups(0, 0, "", 0),
+            new DiagnosticsCalls.Protection("", false, false, false, false),
+            new DiagnosticsCalls.Disk("", 0, 0, 0, "", 0),
+            new DiagnosticsCalls.Replica(true, true, 1, 0, 0, 0, 0, false, List.of()),
+            new DiagnosticsCalls.Backups(0, 0, "", 0),
             List.of(),
             List.of(),
             "",
@@ -206,7 +206,7 @@ final class FakeAgent implements Agent {
             List.of(),
             "",
             List.of());
-    return new Vitals() {
+    return new Diagnostics() {
       @Override
       public boolean storesTokens() {
         return true;
@@ -218,13 +218,14 @@ final class FakeAgent implements Agent {
       }
 
       @Override
-      public CompletableFuture<VitalsCalls.AgentVitals> ofAgent() {
+      public CompletableFuture<DiagnosticsCalls.AgentDiagnostics> ofAgent() {
         return CompletableFuture.completedFuture(own);
       }
 
       @Override
-      public CompletableFuture<List<ServerVitals>> ofServers(String token) {
-        return CompletableFuture.completedFuture(List.of(new ServerVitals("fake", own, 0, "")));
+      public CompletableFuture<List<ServerDiagnostics>> ofServers(String token) {
+        return CompletableFuture.completedFuture(
+            List.of(new ServerDiagnostics("fake", own, 0, "")));
       }
     };
   }

@@ -15,28 +15,28 @@ import java.util.Set;
 /// Threading: guarded by its own lock.
 final class Ballot {
   private final List<Set<String>> groups;
-  private final Assurance own;
-  private final Map<String, Assurance> votes = new HashMap<>();
+  private final LogCompleteness own;
+  private final Map<String, LogCompleteness> votes = new HashMap<>();
 
   /// @param groups the voters; two groups while the configuration changes
-  Ballot(List<Set<String>> groups, String candidate, Assurance own) {
+  Ballot(List<Set<String>> groups, String candidate, LogCompleteness own) {
     this.groups = groups;
     this.own = own;
     votes.put(candidate, own);
   }
 
-  synchronized void add(String voter, Assurance vote) {
+  synchronized void add(String voter, LogCompleteness vote) {
     votes.put(voter, vote);
     notifyAll();
   }
 
   /// Whether Ratis, which counts the candidate and every vote that it sees, may see this one.
-  synchronized boolean counts(Assurance vote) {
+  synchronized boolean counts(LogCompleteness vote) {
     return (isFirm(own) && isFirm(vote)) || groups.stream().allMatch(this::elects);
   }
 
   /// Blocks until the vote [#counts]. Ratis interrupts the thread when the election ends.
-  synchronized void await(Assurance vote) throws InterruptedException {
+  synchronized void await(LogCompleteness vote) throws InterruptedException {
     while (!counts(vote)) {
       wait();
     }
@@ -51,7 +51,7 @@ final class Ballot {
   }
 
   /// The candidate's log is at least as complete as that of each server that voted for it.
-  private boolean isFirm(Assurance vote) {
+  private boolean isFirm(LogCompleteness vote) {
     return votes.values().stream().anyMatch(other -> other.completeTerm() >= vote.doubtTerm());
   }
 }

@@ -66,7 +66,7 @@ final class Elections {
     }
     RequestVoteReplyProto reply = sender.send();
     if (reply.getServerReply().getSuccess() && reply.getTerm() <= request.getCandidateTerm()) {
-      Assurance vote = Assurance.of(reply);
+      LogCompleteness vote = LogCompleteness.of(reply);
       ballot.add(voter, vote);
       try {
         ballot.await(vote);
@@ -88,7 +88,7 @@ final class Elections {
       votes.saveVote(
           request.getCandidateTerm(), request.getServerRequest().getRequestorId().toStringUtf8());
     }
-    return rpc.eligibility().assurance(reply.getLastEntry().getTerm()).addTo(reply);
+    return rpc.eligibility().completeness(reply.getLastEntry().getTerm()).addTo(reply);
   }
 
   /// Saves the term that Ratis has just taken from a leader, before this server replies.
@@ -124,7 +124,7 @@ final class Elections {
           new Ballot(
               RatisPeers.voters(server.getDivision(RatisNode.GROUP).getRaftConf()),
               server.getId().toString(),
-              rpc.eligibility().assurance(request.getCandidateLastEntry().getTerm()));
+              rpc.eligibility().completeness(request.getCandidateLastEntry().getTerm()));
       current = new Round(term, request.getPreVote(), new HashSet<>(), ballot);
       round = current;
       if (!request.getPreVote()) {

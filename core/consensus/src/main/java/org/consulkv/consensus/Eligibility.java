@@ -35,8 +35,8 @@ final class Eligibility {
   /// its own term committed, because Ratis commits only what the leader has synced.
   ///
   /// @param lastTerm of the last entry
-  Assurance assurance(long lastTerm) {
-    return new Assurance(
+  LogCompleteness completeness(long lastTerm) {
+    return new LogCompleteness(
         followsOldRelease ? 0 : doubtTerm,
         Math.max(lastTerm - 1, ledTerm > doubtTerm ? ledTerm : 0));
   }

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Measures this server, exchanges reports with the others, and carries out the decisions of
-/// [SicknessDetector] and [Succession].
+/// [SicknessDetector] and [StepDownPolicy].
 ///
 /// Threading: thread-safe. Fields that are not volatile are confined to the thread of the timers,
 /// which neither uses the disk nor logs.
@@ -52,7 +52,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
   private final Executor notifier;
   private final PeriodicTask task;
   private final SicknessDetector detector = new SicknessDetector();
-  private final Succession succession = new Succession();
+  private final StepDownPolicy succession = new StepDownPolicy();
   private final CollectionMeter collections = new CollectionMeter();
   private final StallTimer logStall = new StallTimer();
   private final StallTimer probeStall = new StallTimer();
@@ -70,7 +70,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
   private volatile boolean replaceable;
   private volatile boolean measured;
   private volatile HealthReport report =
-      new HealthReport(ServerCondition.HEALTHY, Delays.NONE, 0, false, List.of(), true, 0, "");
+      new HealthReport(ServerCondition.HEALTHY, DelayMeter.NONE, 0, false, List.of(), true, 0, "");
 
   /// @param notifier runs its tasks one after the other
   HealthMonitor(
@@ -219,7 +219,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
             logMillis,
             probeStall.sample(supervisor.probe().isRunning(), probed.count(), stepMillis));
     var delays =
-        new Delays(
+        new DelayMeter(
             Math.max(blockedMillis, probed.millis()),
             applyMillis,
             collections.sample(tickMillis, new SystemHeap().totalPauses().toMillis()));
@@ -279,7 +279,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     }
   }
 
-  private void handOver(long term, Succession.Handover handover) {
+  private void handOver(long term, StepDownPolicy.Handover handover) {
     boolean stalled = detector.symptom().state() == ServerCondition.State.STALLED;
     var _ =
         membership

@@ -15,7 +15,7 @@ import org.consulkv.ports.ServerCondition;
 /// @param ticketHash identifies its request for the state; empty if it needs none
 record HealthReport(
     ServerCondition condition,
-    Delays delays,
+    DelayMeter delays,
     long term,
     boolean leads,
     List<String> voters,
@@ -47,7 +47,7 @@ record HealthReport(
   static HealthReport readFrom(DataInputStream in) throws IOException {
     return new HealthReport(
         new ServerCondition(ServerCondition.Cause.named(in.readUTF()), in.readUTF(), readIds(in)),
-        new Delays(in.readLong(), in.readLong(), in.readInt()),
+        new DelayMeter(in.readLong(), in.readLong(), in.readInt()),
         in.readLong(),
         in.readBoolean(),
         readIds(in),

@@ -43,7 +43,7 @@ final class LogDirectory {
   /// The result of a check.
   ///
   /// @param last the last entry in the log or a snapshot
-  /// @param doubtTerm see [Assurance#doubtTerm]
+  /// @param doubtTerm see [LogCompleteness#doubtTerm]
   record Checked(LogFiles.Range log, long last, long doubtTerm, LogProgress progress) {}
 
   LogDirectory(RatisLogConfig config) {

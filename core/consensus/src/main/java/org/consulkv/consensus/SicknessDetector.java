@@ -41,11 +41,11 @@ final class SicknessDetector {
   /// @param stepMillis time since the last round
   /// @param blockedMillis duration of the running write or sync
   /// @param failure a full or failing disk; otherwise healthy
-  record Reading(long stepMillis, long blockedMillis, Delays delays, ServerCondition failure) {}
+  record Reading(long stepMillis, long blockedMillis, DelayMeter delays, ServerCondition failure) {}
 
   /// Returns the condition after this round.
   ServerCondition step(Reading reading, Electorate electorate) {
-    Delays own = reading.delays();
+    DelayMeter own = reading.delays();
     boolean slow =
         own.diskMillis() >= SLOW_SYNC_MILLIS
             && electorate.hasMajority(peer -> peer.delays().isClearlyBelow(own, Cause.SLOW_DISK));
@@ -69,7 +69,7 @@ final class SicknessDetector {
   }
 
   private static ServerCondition symptom(Reading reading, boolean slow) {
-    Delays own = reading.delays();
+    DelayMeter own = reading.delays();
     if (!reading.failure().isHealthy()) {
       return reading.failure();
     }

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 class BallotTest {
   private static final Set<String> THREE = Set.of("a", "b", "c");
-  private static final Assurance INTACT = new Assurance(0, 4);
-  private static final Assurance DOUBTING = new Assurance(5, 4);
-  private static final Assurance LAST_LEADER = new Assurance(0, 5);
+  private static final LogCompleteness INTACT = new LogCompleteness(0, 4);
+  private static final LogCompleteness DOUBTING = new LogCompleteness(5, 4);
+  private static final LogCompleteness LAST_LEADER = new LogCompleteness(0, 5);
 
   @Test
   void countsTheVotesOfIntactServersAtOnce() {
@@ -52,20 +52,21 @@ class BallotTest {
   void aLeaderThatLostEntriesDoesNotVouchForItsTerm() {
     var eligibility = new Eligibility();
     eligibility.restore(0, 5);
-    assertThat(eligibility.assurance(5)).isEqualTo(LAST_LEADER);
+    assertThat(eligibility.completeness(5)).isEqualTo(LAST_LEADER);
     eligibility.restore(5, 5);
-    assertThat(eligibility.assurance(5)).isEqualTo(DOUBTING);
+    assertThat(eligibility.completeness(5)).isEqualTo(DOUBTING);
   }
 
   @Test
   void aVoteOfTheFirstReleaseHasNoDoubt() {
     RequestVoteReplyProto plain = RequestVoteReplyProto.getDefaultInstance();
-    assertThat(Assurance.of(plain).doubtTerm()).isZero();
-    assertThat(Assurance.of(DOUBTING.addTo(plain))).isEqualTo(DOUBTING);
+    assertThat(LogCompleteness.of(plain).doubtTerm()).isZero();
+    assertThat(LogCompleteness.of(DOUBTING.addTo(plain))).isEqualTo(DOUBTING);
   }
 
   /// Returns whether the last vote counts. The candidate is a, and the voters are b, c and so on.
-  private static boolean counts(List<Set<String>> groups, Assurance candidate, Assurance... votes) {
+  private static boolean counts(
+      List<Set<String>> groups, LogCompleteness candidate, LogCompleteness... votes) {
     var ballot = new Ballot(groups, "a", candidate);
     for (int i = 0; i < votes.length; i++) {
       ballot.add(Character.toString('b' + i), votes[i]);

@@ -161,7 +161,7 @@ final class FaultyGroup implements AutoCloseable {
     return directory.resolve(id + "-" + stops.getOrDefault(id, 0));
   }
 
-  /// Delays each sync of the server's log by a random time up to this limit.
+  /// DelayMeter each sync of the server's log by a random time up to this limit.
   void setSyncMillis(String id, int limit) {
     syncMillis.put(id, limit);
   }

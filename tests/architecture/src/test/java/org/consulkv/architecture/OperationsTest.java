@@ -55,7 +55,7 @@ class OperationsTest {
           "counts the rows of the state for metrics",
           "node.ServerHealthGauges",
           "reports the state of components as metrics",
-          "node.vitals.VitalsCollector",
+          "node.diagnostics.DiagnosticsCollector",
           "reports the state of components to consul doctor",
           "node.LeaderContactMetrics",
           "reports autopilot's view as metrics",
@@ -91,7 +91,7 @@ class OperationsTest {
           "http.event", "lists the events that this agent has received",
           "node.keyring", "changes the gossip keys",
           "node.takeover", "reports and retires a server that replaces those of Consul",
-          "node.vitals", "examines a server, and the tokens of the agent",
+          "node.diagnostics", "examines a server, and the tokens of the agent",
           "node.local", "resolves aliases of local checks",
           "node.sync", "refuses a large change before it is decoded",
           "node.tls", "refuses a request for a certificate before it checks its names");

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.Clock;
 
@@ -28,14 +28,14 @@ public final class AddressDiscovery {
   /// Returns at least one `host` or `host:port`. Blocks.
   ///
   /// @throws AgentException if there is none, with the reason
-  public List<String> addresses(Discovery entry) {
+  public List<String> addresses(AutoJoinEntry entry) {
     List<String> found;
     try {
       found =
           switch (entry.provider()) {
-            case Discovery.KUBERNETES -> KubernetesPods.addresses(entry, environment);
-            case Discovery.AWS -> new AwsInstances(entry, environment, clock).addresses();
-            case Discovery.EXEC -> printedBy(entry.get(Discovery.EXEC));
+            case AutoJoinEntry.KUBERNETES -> KubernetesPods.addresses(entry, environment);
+            case AutoJoinEntry.AWS -> new AwsInstances(entry, environment, clock).addresses();
+            case AutoJoinEntry.EXEC -> printedBy(entry.get(AutoJoinEntry.EXEC));
             default -> throw new IOException("not supported");
           };
     } catch (IOException e) {

@@ -12,7 +12,7 @@ import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.XmlElement;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.ports.Clock;
 
 /// Calls the APIs of AWS, with the region, endpoints and credentials that its SDKs would find.
@@ -25,7 +25,7 @@ final class AwsApi {
   /// Limits a chain of `source_profile`, which may be a cycle.
   private static final int MAX_ROLES = 5;
 
-  private final Discovery entry;
+  private final AutoJoinEntry entry;
   private final Environment environment;
   private final Clock clock;
   private final String profileName;
@@ -33,7 +33,7 @@ final class AwsApi {
   private final AwsCredentials credentials;
 
   /// Blocks while it finds the region and the credentials.
-  AwsApi(Discovery entry, Environment environment, Clock clock) throws IOException {
+  AwsApi(AutoJoinEntry entry, Environment environment, Clock clock) throws IOException {
     this.entry = entry;
     this.environment = environment;
     this.clock = clock;
@@ -63,32 +63,32 @@ final class AwsApi {
   }
 
   /// Returns a signed request without sending it.
-  ApiRequest sign(
+  PlatformRequest sign(
       String endpoint, String region, String service, Map<String, String> headers, String body)
       throws IOException {
     return AwsSignature.sign(
         postTo(endpoint, headers, body), credentials, region, service, clock.now());
   }
 
-  String send(ApiRequest request) throws IOException {
+  String send(PlatformRequest request) throws IOException {
     Optional<Path> bundle = environment.get("AWS_CA_BUNDLE").map(environment::path);
     return request.send(
         HttpClients.client(
             request.uri(), bundle.isEmpty() ? List.of() : PemStores.certificates(bundle.get())));
   }
 
-  private ApiRequest post(String service, Map<String, String> headers, String body)
+  private PlatformRequest post(String service, Map<String, String> headers, String body)
       throws IOException {
     return postTo(endpoint(service), headers, body);
   }
 
-  private static ApiRequest postTo(String endpoint, Map<String, String> headers, String body)
+  private static PlatformRequest postTo(String endpoint, Map<String, String> headers, String body)
       throws IOException {
     String url =
         (endpoint.contains("://") ? "" : "https://")
             + endpoint
             + (endpoint.endsWith("/") ? "" : "/");
-    return new ApiRequest("POST", ApiRequest.uri(url), headers, body);
+    return new PlatformRequest("POST", PlatformRequest.uri(url), headers, body);
   }
 
   String endpoint(String service) {

@@ -10,7 +10,7 @@ import org.consulkv.base.text.XmlElement;
 record AwsCredentials(String keyId, String secretKey, String sessionToken) {
   /// Reads the answer of a metadata service or of a `credential_process`.
   static AwsCredentials ofJson(String text) throws IOException {
-    JsonNode json = ApiRequest.json(text);
+    JsonNode json = PlatformRequest.json(text);
     if (!json.hasNonNull("AccessKeyId") || !json.hasNonNull("SecretAccessKey")) {
       throw new IOException("the credentials lack AccessKeyId or SecretAccessKey");
     }

@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consulkv.base.text.XmlElement;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.ports.Clock;
 
 /// Lists the addresses of the running EC2 instances or ECS tasks with a tag (`provider=aws`).
 final class AwsInstances {
   private static final int MAX_PAGES = 100;
 
-  private final Discovery entry;
+  private final AutoJoinEntry entry;
   private final AwsApi api;
 
-  AwsInstances(Discovery entry, Environment environment, Clock clock) throws IOException {
+  AwsInstances(AutoJoinEntry entry, Environment environment, Clock clock) throws IOException {
     this.entry = entry;
     api = new AwsApi(entry, environment, clock);
   }
@@ -78,7 +78,7 @@ final class AwsInstances {
         ObjectNode request = object().put("cluster", cluster);
         request.putArray("include").add("TAGS");
         tasks.stream().skip(from).limit(100).forEach(request.putArray("tasks")::add);
-        ApiRequest.json(api.ecs("DescribeTasks", request.toString()))
+        PlatformRequest.json(api.ecs("DescribeTasks", request.toString()))
             .path("tasks")
             .valueStream()
             .filter(this::hasTag)
@@ -109,7 +109,7 @@ final class AwsInstances {
   private List<String> list(String action, ObjectNode request, String field) throws IOException {
     List<String> all = new ArrayList<>();
     for (int page = 0; page < MAX_PAGES; page++) {
-      JsonNode answer = ApiRequest.json(api.ecs(action, request.toString()));
+      JsonNode answer = PlatformRequest.json(api.ecs(action, request.toString()));
       answer.path(field).forEach(name -> all.add(name.asText()));
       String next = answer.path("nextToken").asText("");
       if (next.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.XmlElement;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.ports.Clock;
 
 /// Signs the requests with which a role or user of AWS IAM proves its identity to an auth method.
@@ -32,7 +32,7 @@ public final class AwsLogin {
             "region", environment.get("AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1"));
     Map<String, String> settings = new HashMap<>(Map.of("region", region));
     options.forEach((name, value) -> settings.put(name.replace('-', '_'), value));
-    var api = new AwsApi(new Discovery(Discovery.AWS, settings), environment, clock);
+    var api = new AwsApi(new AutoJoinEntry(AutoJoinEntry.AWS, settings), environment, clock);
     String sts = options.getOrDefault("sts-endpoint", api.endpoint("sts"));
 
     Map<String, String> headers = new HashMap<>(AwsApi.FORM);
@@ -41,14 +41,14 @@ public final class AwsLogin {
     }
     if (options.containsKey("include-entity")) {
       String caller = api.send(api.sign(sts, region, "sts", AwsApi.FORM, WHO_AM_I));
-      ApiRequest entity =
+      PlatformRequest entity =
           entityRequest(api, environment, XmlElement.parse(caller).text("*", "Arn"), headers);
       headers.put(ENTITY + "Method", entity.method());
       headers.put(ENTITY + "URL", entity.uri().toString());
       headers.put(ENTITY + "Headers", json(entity.headers()));
       headers.put(ENTITY + "Body", entity.body());
     }
-    ApiRequest request = api.sign(sts, region, "sts", headers, WHO_AM_I);
+    PlatformRequest request = api.sign(sts, region, "sts", headers, WHO_AM_I);
     return JsonNodeFactory.instance
         .objectNode()
         .put("iam_http_request_method", request.method())
@@ -59,7 +59,7 @@ public final class AwsLogin {
   }
 
   /// IAM has one endpoint for each partition of AWS.
-  private static ApiRequest entityRequest(
+  private static PlatformRequest entityRequest(
       AwsApi api, Environment environment, String arn, Map<String, String> headers)
       throws IOException {
     String[] path = arn.split("/", -1);

@@ -28,12 +28,12 @@ final class AwsMetadata {
   String region() throws IOException {
     Optional<String> container = environment.get("ECS_CONTAINER_METADATA_URI_V4");
     if (container.isEmpty()) {
-      return ApiRequest.json(instance("dynamic/instance-identity/document"))
+      return PlatformRequest.json(instance("dynamic/instance-identity/document"))
           .path("region")
           .asText();
     }
-    String task = send(ApiRequest.get(container.get() + "/task", Map.of()));
-    String[] arn = ApiRequest.json(task).path("TaskARN").asText().split(":", -1);
+    String task = send(PlatformRequest.get(container.get() + "/task", Map.of()));
+    String[] arn = PlatformRequest.json(task).path("TaskARN").asText().split(":", -1);
     return arn.length > 3 ? arn[3] : "";
   }
 
@@ -51,7 +51,7 @@ final class AwsMetadata {
   }
 
   private String container(String url) throws IOException {
-    URI uri = ApiRequest.uri(url);
+    URI uri = PlatformRequest.uri(url);
     boolean local =
         CONTAINER_HOSTS.contains(uri.getHost())
             || IpAddresses.parse(uri.getHost().replaceAll("[\\[\\]]", ""))
@@ -65,7 +65,8 @@ final class AwsMetadata {
         file.isPresent()
             ? Files.readString(Path.of(file.get())).strip()
             : environment.get("AWS_CONTAINER_AUTHORIZATION_TOKEN").orElse("");
-    return send(ApiRequest.get(url, token.isEmpty() ? Map.of() : Map.of("Authorization", token)));
+    return send(
+        PlatformRequest.get(url, token.isEmpty() ? Map.of() : Map.of("Authorization", token)));
   }
 
   private String instance(String path) throws IOException {
@@ -80,7 +81,7 @@ final class AwsMetadata {
                 .orElse(ipv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254")
                 .replaceFirst("/$", "")
             + "/latest/";
-    return send(ApiRequest.get(base + path, session(base)));
+    return send(PlatformRequest.get(base + path, session(base)));
   }
 
   /// Returns the header of IMDSv2. Its token does not reach a container if the instance allows only
@@ -88,7 +89,8 @@ final class AwsMetadata {
   private Map<String, String> session(String base) throws IOException {
     Map<String, String> lifetime = Map.of("X-aws-ec2-metadata-token-ttl-seconds", "60");
     try {
-      String token = send(new ApiRequest("PUT", ApiRequest.uri(base + "api/token"), lifetime, ""));
+      String token =
+          send(new PlatformRequest("PUT", PlatformRequest.uri(base + "api/token"), lifetime, ""));
       return Map.of("X-aws-ec2-metadata-token", token.strip());
     } catch (IOException e) {
       if (environment.isTrue("AWS_EC2_METADATA_V1_DISABLED")) {
@@ -98,7 +100,7 @@ final class AwsMetadata {
     }
   }
 
-  private static String send(ApiRequest request) throws IOException {
+  private static String send(PlatformRequest request) throws IOException {
     return request.sendWithoutProxyVariables(
         HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY), TIMEOUT);
   }

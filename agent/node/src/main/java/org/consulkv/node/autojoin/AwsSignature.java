@@ -26,8 +26,12 @@ final class AwsSignature {
 
   private AwsSignature() {}
 
-  static ApiRequest sign(
-      ApiRequest request, AwsCredentials credentials, String region, String service, Instant now) {
+  static PlatformRequest sign(
+      PlatformRequest request,
+      AwsCredentials credentials,
+      String region,
+      String service,
+      Instant now) {
     String time = TIME.format(now);
     SortedMap<String, String> headers = new TreeMap<>();
     request.headers().forEach((name, value) -> headers.put(Ascii.lower(name), value));
@@ -61,7 +65,7 @@ final class AwsSignature {
             + names
             + ", Signature="
             + HexFormat.of().formatHex(signature));
-    return new ApiRequest(request.method(), request.uri(), headers, request.body());
+    return new PlatformRequest(request.method(), request.uri(), headers, request.body());
   }
 
   private static String host(URI uri) {

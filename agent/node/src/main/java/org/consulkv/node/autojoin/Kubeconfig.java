@@ -76,7 +76,7 @@ record Kubeconfig(Section cluster, Section user) {
   private static JsonNode yaml(Path file) throws IOException {
     String text = Files.readString(file);
     if (text.stripLeading().startsWith("{\n\t")) {
-      return ApiRequest.json(text); // YAML allows no tabs there
+      return PlatformRequest.json(text); // YAML allows no tabs there
     }
     try {
       Load load = new Load(LoadSettings.builder().setSchema(new CoreSchema()).build());

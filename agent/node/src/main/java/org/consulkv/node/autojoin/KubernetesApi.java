@@ -98,13 +98,14 @@ final class KubernetesApi {
 
   JsonNode get(String pathAndQuery) throws IOException {
     String server = cluster.text("server").replaceFirst("/$", "");
-    ApiRequest request =
-        ApiRequest.get((server.contains("://") ? "" : "https://") + server + pathAndQuery, headers);
+    PlatformRequest request =
+        PlatformRequest.get(
+            (server.contains("://") ? "" : "https://") + server + pathAndQuery, headers);
     if (cluster.text("proxy-url").isEmpty()) {
-      return ApiRequest.json(
+      return PlatformRequest.json(
           request.send(HttpClients.client(request.uri(), List.of()).sslContext(tls)));
     }
-    URI proxy = ApiRequest.uri(cluster.text("proxy-url"));
+    URI proxy = PlatformRequest.uri(cluster.text("proxy-url"));
     if (!"http".equals(proxy.getScheme()) || proxy.getUserInfo() != null) {
       throw new IOException(cluster.file() + ": proxy-url must have the form http://HOST:PORT");
     }
@@ -112,7 +113,7 @@ final class KubernetesApi {
         new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort());
     HttpClient.Builder client =
         HttpClient.newBuilder().proxy(ProxySelector.of(address)).sslContext(tls);
-    return ApiRequest.json(request.sendWithoutProxyVariables(client, ApiRequest.TIMEOUT));
+    return PlatformRequest.json(request.sendWithoutProxyVariables(client, PlatformRequest.TIMEOUT));
   }
 
   /// Runs a credential plugin, as the managed services of the large clouds require.
@@ -133,7 +134,7 @@ final class KubernetesApi {
     variables.put("KUBERNETES_EXEC_INFO", info.toString());
 
     JsonNode status =
-        ApiRequest.json(ExternalCommand.run(arguments, variables, ExternalCommand.TIMEOUT))
+        PlatformRequest.json(ExternalCommand.run(arguments, variables, ExternalCommand.TIMEOUT))
             .path("status");
     return new Section(
         JsonNodeFactory.instance
@@ -151,7 +152,7 @@ final class KubernetesApi {
     if (certificate.isEmpty()) {
       return new KeyManager[0];
     }
-    List<Certificate> chain = ApiRequest.certificates(certificate.get(), user.file());
+    List<Certificate> chain = PlatformRequest.certificates(certificate.get(), user.file());
     return PemStores.keys(chain, user.content("client-key").orElse(""), user.file())
         .getKeyManagers();
   }
@@ -164,7 +165,8 @@ final class KubernetesApi {
     CertificateVerifier verifier =
         authorities.isEmpty()
             ? SystemAuthorities.verifier()
-            : new CertificateVerifier(ApiRequest.certificates(authorities.get(), cluster.file()));
+            : new CertificateVerifier(
+                PlatformRequest.certificates(authorities.get(), cluster.file()));
     String name = cluster.text("tls-server-name");
     return name.isEmpty() ? verifier : new ServerVerifier(verifier, name);
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FormEncoding;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +21,7 @@ final class KubernetesPods {
 
   private KubernetesPods() {}
 
-  static List<String> addresses(Discovery entry, Environment environment) throws IOException {
+  static List<String> addresses(AutoJoinEntry entry, Environment environment) throws IOException {
     KubernetesApi api = KubernetesApi.find(entry.get("kubeconfig"), environment);
     String namespace = entry.get("namespace").isEmpty() ? "default" : entry.get("namespace");
     Map<String, String> query = new TreeMap<>();

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.release.Release;
 import org.consulkv.node.bootstrap.ClusterCalls.ChecksumSample;
-import org.consulkv.node.bootstrap.ClusterCalls.Decision;
+import org.consulkv.node.bootstrap.ClusterCalls.Consent;
 import org.consulkv.node.bootstrap.ClusterCalls.Identity;
 import org.consulkv.node.bootstrap.ClusterCalls.ServerId;
 import org.consulkv.node.bootstrap.RecoveryDetector.ClusterIdentityClient;
@@ -80,7 +80,7 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
             VOTE.name(),
             request -> {
               String candidate = VOTE.decodeRequest(request).id();
-              return answer(VOTE, new Decision(file.cluster().isEmpty() && vote.give(candidate)));
+              return answer(VOTE, new Consent(file.cluster().isEmpty() && vote.give(candidate)));
             })
         .on(
             RELEASE.name(),
@@ -95,7 +95,7 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
               // Writes a file, which must not block the event loop.
               return CompletableFuture.supplyAsync(
                       () -> file.adopt(cluster.toString()), Thread::startVirtualThread)
-                  .thenCompose(adopted -> answer(ADOPT, new Decision(adopted)));
+                  .thenCompose(adopted -> answer(ADOPT, new Consent(adopted)));
             })
         .on(
             LEAVE.name(),
@@ -148,7 +148,7 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
 
   @Override
   public CompletableFuture<Boolean> vote(InetSocketAddress server, String candidate) {
-    return call(server, VOTE, new ServerId(candidate), TIMEOUT).thenApply(Decision::granted);
+    return call(server, VOTE, new ServerId(candidate), TIMEOUT).thenApply(Consent::granted);
   }
 
   @Override
@@ -158,7 +158,7 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
 
   @Override
   public CompletableFuture<Boolean> adopt(InetSocketAddress server, String cluster) {
-    return call(server, ADOPT, new Identity(cluster), TIMEOUT).thenApply(Decision::granted);
+    return call(server, ADOPT, new Identity(cluster), TIMEOUT).thenApply(Consent::granted);
   }
 
   /// Asks the leader to remove a server from the Raft group.

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.time.Durations;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.RandomSource;
@@ -48,14 +48,14 @@ final class RetryJoin implements AutoCloseable {
   private final RandomSource randomSource;
   private final Executor blockingExecutor;
   private final Runnable onGiveUp;
-  private final Function<Discovery, List<String>> discover;
+  private final Function<AutoJoinEntry, List<String>> discover;
   private final @Nullable BooleanSupplier lostServers;
 
   /// The addresses that were reached, each with the number of other agents behind it.
   private final Map<String, Integer> reached = new HashMap<>();
 
   /// The entries whose addresses were all reached.
-  private final Set<Discovery> completed = new HashSet<>();
+  private final Set<AutoJoinEntry> completed = new HashSet<>();
 
   private boolean rejoining;
   private int attempts;
@@ -86,7 +86,7 @@ final class RetryJoin implements AutoCloseable {
       String label,
       JoinConfig.Retry config,
       Attempt attempt,
-      Function<Discovery, List<String>> discover,
+      Function<AutoJoinEntry, List<String>> discover,
       @Nullable BooleanSupplier lostServers,
       Timers timers,
       RandomSource randomSource,
@@ -116,7 +116,7 @@ final class RetryJoin implements AutoCloseable {
     }
     List<String> reasons = new ArrayList<>();
     config.addresses().forEach(address -> join(address, reasons));
-    for (Discovery discovery : config.discoveries()) {
+    for (AutoJoinEntry discovery : config.discoveries()) {
       if (!completed.contains(discovery)) {
         join(discovery, reasons);
       }
@@ -153,7 +153,7 @@ final class RetryJoin implements AutoCloseable {
 
   /// A platform may list agents some time after they have started, so an entry that finds only this
   /// agent is not completed.
-  private void join(Discovery discovery, List<String> reasons) {
+  private void join(AutoJoinEntry discovery, List<String> reasons) {
     try {
       List<String> found = discover.apply(discovery);
       LOG.atDebug()

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// @param servers the verified servers of this datacenter
 /// @param stop ends this agent
 public record Takeover(
-    Visibility visibility,
+    ModeController modeController,
     Supplier<AgentConfig> config,
     Supplier<Optional<RpcTls>> tls,
     ClusterMembership cluster,
@@ -56,7 +56,7 @@ public record Takeover(
   /// The state of the datacenter.
   ///
   /// @param mode of the server that answers; `off` without `consul_clients.enabled`
-  /// @param conflicts as [Visibility#conflicts]
+  /// @param conflicts as [ModeController#conflicts]
   /// @param arrived the number of Consul's client agents that are alive and have called a server
   /// @param awaited the names of the others that are alive
   /// @param ownClients the number of this program's client agents that are alive
@@ -111,7 +111,7 @@ public record Takeover(
   /// @param withTls whether to try this server's TLS settings on Consul's servers
   public CompletableFuture<Status> status(String token, boolean withTls) {
     return callOthers(REPORT, token)
-        .thenCombine(visibility.probe(withTls ? tls.get() : Optional.empty()), this::status);
+        .thenCombine(modeController.probe(withTls ? tls.get() : Optional.empty()), this::status);
   }
 
   private Status status(List<Answer> others, List<ConsulServer> consulServers) {
@@ -140,7 +140,7 @@ public record Takeover(
         own.mode(),
         all,
         consulServers,
-        visibility.conflicts(),
+        modeController.conflicts(),
         ofConsul.size() - awaited.size(),
         awaited,
         clients.size() - ofConsul.size());
@@ -150,7 +150,7 @@ public record Takeover(
   /// with an [ApiException] if old and new servers would both be usable.
   public CompletableFuture<Void> choose(Mode mode) {
     return (mode == Mode.SERVING
-            ? visibility.probe(Optional.empty())
+            ? modeController.probe(Optional.empty())
             : completedFuture(List.<ConsulServer>of()))
         .thenAcceptAsync(found -> choose(mode, found), Thread::startVirtualThread);
   }
@@ -164,7 +164,7 @@ public record Takeover(
           "servers of HashiCorp Consul are alive in the pool: " + String.join(", ", running));
     }
     try {
-      visibility.choose(mode);
+      modeController.choose(mode);
     } catch (IOException e) {
       throw new ApiException(ErrorKind.STORAGE, "failed to store the mode: " + e.getMessage(), e);
     }
@@ -190,7 +190,7 @@ public record Takeover(
   }
 
   private void requirePaused() {
-    if (visibility.mode() != Mode.PAUSED) {
+    if (modeController.mode() != Mode.PAUSED) {
       throw new ApiException(ErrorKind.CONFLICT, "only paused servers leave; set that mode first");
     }
   }
@@ -205,8 +205,8 @@ public record Takeover(
     AgentConfig now = config.get();
     return new ServerState(
         now.node().name(),
-        visibility.mode().text(),
-        visibility.isVisible(),
+        modeController.mode().text(),
+        modeController.isVisible(),
         new Settings(
             now.node().datacenter(),
             now.node().primaryDatacenter(),
@@ -217,7 +217,7 @@ public record Takeover(
             now.rpcTls().certificates().verifyIncoming(),
             now.rpcTls().autoEncrypt().allowTls(),
             now.connect().enabled()),
-        visibility.callers());
+        modeController.callers());
   }
 
   private CompletableFuture<List<Answer>> callOthers(

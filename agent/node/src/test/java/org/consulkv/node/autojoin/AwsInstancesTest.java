@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,9 +33,9 @@ class AwsInstancesTest {
   /// The case `get-vanilla` of the test suite that AWS publishes.
   @Test
   void signsLikeTheExampleOfAws() throws IOException {
-    ApiRequest signed =
+    PlatformRequest signed =
         AwsSignature.sign(
-            ApiRequest.get("https://example.amazonaws.com/", Map.of()),
+            PlatformRequest.get("https://example.amazonaws.com/", Map.of()),
             new AwsCredentials("AKIDEXAMPLE", "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY", ""),
             "us-east-1",
             "service",
@@ -130,6 +130,6 @@ class AwsInstancesTest {
     variables.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", aws.url());
     String entry = "provider=aws tag_key=role tag_value=\"consul server\" " + settings;
     return new AddressDiscovery(variables, new VirtualTime())
-        .addresses(Discovery.parse(entry).orElseThrow());
+        .addresses(AutoJoinEntry.parse(entry).orElseThrow());
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.time.VirtualTime;
@@ -43,6 +43,6 @@ class ExternalCommandTest {
 
   private static List<String> addresses(String command) {
     return new AddressDiscovery(Map.of(), new VirtualTime())
-        .addresses(Discovery.parse("exec=" + command).orElseThrow());
+        .addresses(AutoJoinEntry.parse("exec=" + command).orElseThrow());
   }
 }

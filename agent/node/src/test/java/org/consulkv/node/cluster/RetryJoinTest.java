@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
-import org.consulkv.config.Discovery;
+import org.consulkv.config.AutoJoinEntry;
 import org.consulkv.config.JoinConfig;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.ports.RandomSource;
@@ -262,7 +262,7 @@ class RetryJoinTest {
   }
 
   private void startDiscovery(@Nullable BooleanSupplier lostServers) {
-    Discovery entry = new Discovery("k8s", Map.of());
+    AutoJoinEntry entry = new AutoJoinEntry("k8s", Map.of());
     start(new JoinConfig.Retry(List.of(), List.of(entry), ofSeconds(30), 3), lostServers);
   }
 

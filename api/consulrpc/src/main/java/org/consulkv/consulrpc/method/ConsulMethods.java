@@ -10,8 +10,8 @@ import org.consulkv.http.HttpServer;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.Agent;
+import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
-import org.consulkv.node.takeover.Visibility;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -37,13 +37,13 @@ public final class ConsulMethods {
   public static RpcMethods of(Agent agent, HttpServer http, ApiClient api) {
     var proxies = new RegisteredProxies(HeapShare.AGENT_CACHE.bytes());
     http.serveToAgents(reading -> InternalRoutes.of(reading, agent, proxies));
-    Optional<Visibility> visibility = agent.takeover().map(Takeover::visibility);
+    Optional<ModeController> modeController = agent.takeover().map(Takeover::modeController);
     RpcMethods.Decorator arrivals =
         (name, handler) ->
             name.equals(CertificateMethods.ENROLL) || OF_SERVERS.contains(name)
                 ? handler
                 : request -> {
-                  visibility.ifPresent(it -> it.called(RpcPeer.current().address()));
+                  modeController.ifPresent(it -> it.called(RpcPeer.current().address()));
                   return handler.answer(request);
                 };
     RpcMethods methods =

@@ -24,7 +24,7 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.json.JsonType;
-import org.consulkv.server.mesh.intention.Decision;
+import org.consulkv.server.mesh.intention.ConnectionDecision;
 import org.consulkv.server.mesh.intention.IntentionReads;
 
 /// The two endpoints that decide whether one service may connect to another.
@@ -95,10 +95,11 @@ public final class AuthorizeRoutes {
         request,
         reading.alwaysCached(request, target),
         options -> {
-          Decision decision = request.api().operations().read(request.caller(), authorize).value();
+          ConnectionDecision decision =
+              request.api().operations().read(request.caller(), authorize).value();
           request.json(
               reading.cacheHeaders(request.reply(200), options),
-              json -> Decision.JSON.write(json, decision));
+              json -> ConnectionDecision.JSON.write(json, decision));
         });
   }
 
@@ -112,9 +113,9 @@ public final class AuthorizeRoutes {
     return byDefault(request).allowed();
   }
 
-  private static Decision byDefault(ApiRequest request) {
+  private static ConnectionDecision byDefault(ApiRequest request) {
     ApiConfig config = request.api().config();
-    return Decision.byDefault(
+    return ConnectionDecision.byDefault(
         config.connect().defaultIntentionPolicy(),
         request.api().access().isEnabled(),
         config.defaultAclPolicy());

@@ -38,7 +38,7 @@ import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvMappings;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.mesh.ca.CaJson;
-import org.consulkv.server.mesh.intention.Decision;
+import org.consulkv.server.mesh.intention.ConnectionDecision;
 import org.consulkv.server.mesh.intention.IntentionJson;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.login.LoginOperations;
@@ -149,7 +149,7 @@ final class ApiObjects {
 
       // Service mesh and events
       case INTENTION -> mapped(IntentionJson.INTENTION);
-      case CONNECTION_DECISION -> mapped(Decision.JSON);
+      case CONNECTION_DECISION -> mapped(ConnectionDecision.JSON);
       case ROOTS -> mapped(CaJson.ROOTS);
       case ROOT -> mapped(CaJson.ROOT);
       case LEAF -> mapped(LeafRoutes.LEAF);

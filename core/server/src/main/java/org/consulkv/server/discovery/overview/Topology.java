@@ -43,8 +43,11 @@ public record Topology(
     List<Link> upstreams,
     List<Link> downstreams,
     boolean filtered) {
-  private static final JsonMapping<Decision> DECISION =
-      JsonMapping.of(Decision.class).field("DefaultAllow").field("Allowed").field("HasPermissions");
+  private static final JsonMapping<IntentionSummary> DECISION =
+      JsonMapping.of(IntentionSummary.class)
+          .field("DefaultAllow")
+          .field("Allowed")
+          .field("HasPermissions");
 
   private static final JsonMapping<Link> LINK =
       JsonMapping.of(Link.class)
@@ -79,17 +82,17 @@ public record Topology(
       ResultFilter.of(
           (caller, topology) -> topology.readableBy(caller), Resource.NODE, Resource.SERVICE);
 
-  record Link(ServiceSummary service, Decision intention) {}
+  record Link(ServiceSummary service, IntentionSummary intention) {}
 
-  record Decision(
+  record IntentionSummary(
       boolean defaultAllow, boolean allowed, boolean hasPermissions, boolean hasExact) {}
 
   private static List<Health> instances(List<Link> links) {
     return links.stream().flatMap(link -> link.service.instances().stream()).toList();
   }
 
-  private static Map<String, Decision> decisions(List<Link> links) {
-    Map<String, Decision> byService = new TreeMap<>();
+  private static Map<String, IntentionSummary> decisions(List<Link> links) {
+    Map<String, IntentionSummary> byService = new TreeMap<>();
     links.forEach(link -> byService.put(link.service.name(), link.intention));
     return byService;
   }
@@ -162,7 +165,7 @@ public record Topology(
           IntentionQueries.deciding(context.snapshot(), context.watches(), source, destination);
       return new Link(
           ServiceSummary.of(context.snapshot(), other, datacenter),
-          new Decision(
+          new IntentionSummary(
               defaultAllow,
               intention.map(Intention::allowsConnection).orElse(defaultAllow),
               intention.filter(it -> it.fields().has("Permissions")).isPresent(),

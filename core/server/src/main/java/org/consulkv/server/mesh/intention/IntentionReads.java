@@ -137,7 +137,7 @@ public final class IntentionReads {
   }
 
   /// Whether a connection is allowed, without the intention that decides.
-  public record Check(String source, String destination, Decision byDefault)
+  public record Check(String source, String destination, ConnectionDecision byDefault)
       implements IntentionRead<Boolean> {
     @Override
     public Permission permission(Context context) {
@@ -151,8 +151,8 @@ public final class IntentionReads {
   }
 
   /// Decides about a connection for the service that accepts it.
-  public record Authorize(String source, String destination, Decision byDefault)
-      implements IntentionRead<Decision> {
+  public record Authorize(String source, String destination, ConnectionDecision byDefault)
+      implements IntentionRead<ConnectionDecision> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.WRITE, destination)
@@ -160,9 +160,9 @@ public final class IntentionReads {
     }
 
     @Override
-    public Decision find(Snapshot state, WatchSet watches) {
+    public ConnectionDecision find(Snapshot state, WatchSet watches) {
       return IntentionQueries.deciding(state, watches, source, destination)
-          .map(Decision::of)
+          .map(ConnectionDecision::of)
           .orElse(byDefault);
     }
   }

@@ -1,5 +1,5 @@
 /// Collects the facts about an agent and its servers that `consul doctor` judges.
 @NullMarked
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import org.jspecify.annotations.NullMarked;

@@ -13,7 +13,7 @@ import org.consulkv.ports.loop.Backoff;
 /// because a server needs a new term to recover (ADR 0610).
 ///
 /// Threading: confined to its owner.
-final class Succession {
+final class StepDownPolicy {
   /// Long enough for the others to notice and report a fault that all servers share.
   static final long CONFIRM_MILLIS = 1_300;
 
@@ -65,7 +65,7 @@ final class Succession {
     return Optional.empty();
   }
 
-  private static long confirmationMillis(Cause symptom, Delays own) {
+  private static long confirmationMillis(Cause symptom, DelayMeter own) {
     return switch (symptom) {
       case HUNG_DISK, SLOW_DISK -> 0; // these symptoms took long enough to appear
       case STUCK_APPLY -> own.applyMillis() / 4; // a long command ends earlier on some servers

@@ -23,7 +23,7 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
 /// A request to the API of a platform, bounded in time and in the length of the answer.
-record ApiRequest(String method, URI uri, Map<String, String> headers, String body) {
+record PlatformRequest(String method, URI uri, Map<String, String> headers, String body) {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final int MAX_BYTES = 16 << 20;
@@ -36,8 +36,8 @@ record ApiRequest(String method, URI uri, Map<String, String> headers, String bo
           "<Code>([\\w.]{1,80})<|\"__type\" ?: ?\"([\\w.#]{1,120})\""
               + "|\"Failure\",\\s*\"message\": ?\"((?:[^\"\\\\]|\\\\.){1,400})");
 
-  static ApiRequest get(String url, Map<String, String> headers) throws IOException {
-    return new ApiRequest("GET", uri(url), headers, "");
+  static PlatformRequest get(String url, Map<String, String> headers) throws IOException {
+    return new PlatformRequest("GET", uri(url), headers, "");
   }
 
   static URI uri(String url) throws IOException {

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// runs beside it (ADR 0602).
 ///
 /// The mode is not part of the replicated state, which the switch replaces. Each server stores the
-/// latest [Decision] in its data directory and announces it in a tag. It adopts later ones from the
-/// descriptions that other servers give of themselves, which gossip cannot forge.
+/// latest [ModeChoice] in its data directory and announces it in a tag. It adopts later ones from
+/// the descriptions that other servers give of themselves, which gossip cannot forge.
 ///
 /// Until the first decision, a server that is configured to serve settles on one mode and stores
 /// it: `serving` when an agent of Consul calls it, or `standby` if it finds a server of Consul
@@ -42,14 +42,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threading: its own lock orders the changes, and is held while the file is written. Readers take
 /// no lock. Updates run on virtual threads, one at a time.
-public final class Visibility implements AutoCloseable {
+public final class ModeController implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server");
   private static final String FILE = "consul-clients-mode";
 
   /// A file of its own, because the other holds only decisions of an operator.
   private static final String SETTLED_FILE = "consul-clients-settled";
 
-  private static final Decision CONFIGURED_TO_SERVE = new Decision(0, Mode.SERVING);
+  private static final ModeChoice CONFIGURED_TO_SERVE = new ModeChoice(0, Mode.SERVING);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /// Anybody who can gossip can claim to be a server.
@@ -66,7 +66,7 @@ public final class Visibility implements AutoCloseable {
   private final AtomicBoolean probing = new AtomicBoolean();
   private final AtomicReference<@Nullable Mode> settled = new AtomicReference<>();
   private volatile Callers callers = new Callers();
-  private volatile Decision decision;
+  private volatile ModeChoice decision;
   private volatile boolean visible;
   private volatile List<String> conflicts = List.of();
   private Consumer<Boolean> onHandover = _ -> {};
@@ -79,7 +79,7 @@ public final class Visibility implements AutoCloseable {
   /// @param servers the verified servers of this datacenter
   /// @param standby the setting, which counts until an operator chooses a mode
   /// @throws AgentException if the stored mode cannot be read
-  public Visibility(
+  public ModeController(
       ClusterMembership cluster,
       ServerDirectory servers,
       Optional<Path> dataDirectory,
@@ -93,9 +93,9 @@ public final class Visibility implements AutoCloseable {
     former.ifPresent(settled::set);
     settledIsStored = former.isPresent();
     decision =
-        file.flatMap(it -> read(it, Decision::parse))
-            .orElse(new Decision(0, standby ? Mode.STANDBY : former.orElse(Mode.SERVING)));
-    if (!standby && decision.equals(new Decision(0, Mode.STANDBY))) {
+        file.flatMap(it -> read(it, ModeChoice::parse))
+            .orElse(new ModeChoice(0, standby ? Mode.STANDBY : former.orElse(Mode.SERVING)));
+    if (!standby && decision.equals(new ModeChoice(0, Mode.STANDBY))) {
       LOG.warn(
           "this server stays in standby, because it has found a server of HashiCorp Consul"
               + " before; run \"consul migrate switch\", or set the mode serving");
@@ -171,7 +171,7 @@ public final class Visibility implements AutoCloseable {
   /// Chooses the mode for all servers. Blocks until this one has stored it.
   synchronized void choose(Mode mode) throws IOException {
     adoptLatest();
-    adopt(new Decision(decision.number() + 1, mode));
+    adopt(new ModeChoice(decision.number() + 1, mode));
     update();
   }
 
@@ -250,16 +250,16 @@ public final class Visibility implements AutoCloseable {
   }
 
   private void adoptLatest() throws IOException {
-    Optional<Decision> latest =
+    Optional<ModeChoice> latest =
         servers.servers().stream()
-            .flatMap(server -> Decision.parse(MemberTags.takeover(server.tags())).stream())
+            .flatMap(server -> ModeChoice.parse(MemberTags.takeover(server.tags())).stream())
             .max(Comparator.naturalOrder());
     if (latest.isPresent() && latest.get().compareTo(decision) > 0) {
       adopt(latest.get());
     }
   }
 
-  private void adopt(Decision later) throws IOException {
+  private void adopt(ModeChoice later) throws IOException {
     if (file.isPresent()) {
       MirroredFile.of(file.get()).write(later.text() + "\n");
     }
@@ -289,7 +289,7 @@ public final class Visibility implements AutoCloseable {
         && found.stream().anyMatch(ConsulServer::reachable)
         && settled.compareAndSet(null, Mode.STANDBY)) {
       // An outage of Consul's servers must not show these, which lack the data.
-      decision = new Decision(0, Mode.STANDBY);
+      decision = new ModeChoice(0, Mode.STANDBY);
       LOG.error(
           "a server of HashiCorp Consul runs in the pool, so this server changes to standby; run"
               + " \"consul migrate switch\", or stop that server and set the mode serving");

@@ -1,7 +1,7 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static org.consulkv.node.vitals.VitalsCalls.EXAMINE;
+import static org.consulkv.node.diagnostics.DiagnosticsCalls.EXAMINE;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.AgentDiagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Backups;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Certificate;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Condition;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Protection;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Replica;
 import org.consulkv.node.router.RpcErrors;
-import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
-import org.consulkv.node.vitals.VitalsCalls.Backups;
-import org.consulkv.node.vitals.VitalsCalls.Certificate;
-import org.consulkv.node.vitals.VitalsCalls.Condition;
-import org.consulkv.node.vitals.VitalsCalls.Disk;
-import org.consulkv.node.vitals.VitalsCalls.Link;
-import org.consulkv.node.vitals.VitalsCalls.Protection;
-import org.consulkv.node.vitals.VitalsCalls.Replica;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the probes of a running agent. Callers share the examination that is in progress.
 ///
 /// Threading: guarded by its own lock; an examination runs on a virtual thread.
-public final class VitalsCollector implements Vitals {
+public final class DiagnosticsCollector implements Diagnostics {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
@@ -63,13 +63,13 @@ public final class VitalsCollector implements Vitals {
   private CompletableFuture<List<Certificate>> listed = completedFuture(List.of());
   private final Clock clock;
   private final long startedNanos;
-  private @Nullable CompletableFuture<AgentVitals> latest;
+  private @Nullable CompletableFuture<AgentDiagnostics> latest;
   private @Nullable CompletableFuture<Boolean> expiredServer;
   private long expiredServerNanos;
 
   /// @param server empty for a client agent
   /// @param conflicts the servers of Consul that run although this one has replaced them
-  public VitalsCollector(
+  public DiagnosticsCollector(
       Supplier<AgentConfig> config,
       Optional<Server> server,
       Supplier<List<String>> conflicts,
@@ -110,7 +110,7 @@ public final class VitalsCollector implements Vitals {
   }
 
   @Override
-  public synchronized CompletableFuture<AgentVitals> ofAgent() {
+  public synchronized CompletableFuture<AgentDiagnostics> ofAgent() {
     if (latest == null || latest.isDone()) {
       latest = CompletableFuture.supplyAsync(this::examine, MAY_BLOCK);
     }
@@ -118,13 +118,13 @@ public final class VitalsCollector implements Vitals {
   }
 
   @Override
-  public CompletableFuture<List<ServerVitals>> ofServers(String token) {
-    CompletableFuture<List<ServerVitals>> others = links.examine(token, CALL_TIMEOUT);
+  public CompletableFuture<List<ServerDiagnostics>> ofServers(String token) {
+    CompletableFuture<List<ServerDiagnostics>> others = links.examine(token, CALL_TIMEOUT);
     if (server.isEmpty()) {
       return others;
     }
     return ofAgent()
-        .thenApply(own -> new ServerVitals(own.node(), own, 0, ""))
+        .thenApply(own -> new ServerDiagnostics(own.node(), own, 0, ""))
         .thenCombine(others, (own, rest) -> Stream.concat(Stream.of(own), rest.stream()).toList());
   }
 
@@ -171,7 +171,7 @@ public final class VitalsCollector implements Vitals {
     return server.filter(it -> it.conditions().health().condition().hasValidState()).isPresent();
   }
 
-  private AgentVitals examine() {
+  private AgentDiagnostics examine() {
     AgentConfig now = config.get();
     CompletableFuture<List<Link>> reached = links.probe(PROBE_TIMEOUT);
     String hangs = "no answer within " + PROBE_TIMEOUT.toSeconds() + " s";
@@ -187,7 +187,7 @@ public final class VitalsCollector implements Vitals {
     CompletableFuture<Boolean> open = inTime(tokens.isOpenWithoutToken(), false);
     CompletableFuture<List<Certificate>> expiries = inTime(listCertificates(now), List.of());
     CompletableFuture.allOf(expiries, reached, measured, agentToken, dnsToken, open).join();
-    return new AgentVitals(
+    return new AgentDiagnostics(
         now.node().name(),
         server.isPresent(),
         clock.now().toEpochMilli(),
@@ -198,12 +198,12 @@ public final class VitalsCollector implements Vitals {
         server
             .map(own -> replica(own, now))
             .orElse(new Replica(false, false, 0, 0, 0, 0, 0, false, List.of())),
-        server.map(VitalsCollector::backups).orElse(new Backups(0, 0, "", 0)),
+        server.map(DiagnosticsCollector::backups).orElse(new Backups(0, 0, "", 0)),
         expiries.join(),
         reached.join(),
         agentToken.join(),
         dnsToken.join(),
-        server.map(VitalsCollector::conditions).orElse(List.of()),
+        server.map(DiagnosticsCollector::conditions).orElse(List.of()),
         links.cluster().joinError(),
         ownFaults());
   }

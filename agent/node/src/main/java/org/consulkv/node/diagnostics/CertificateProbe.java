@@ -1,4 +1,4 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.node.vitals.VitalsCalls.Certificate;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Certificate;
 
 /// Lists when the certificates of an agent expire.
 ///

@@ -7,13 +7,13 @@ import org.consulkv.ports.ServerCondition;
 /// @param diskMillis duration of the latest sync, or of the running one if that is longer
 /// @param applyMillis time for which committed entries have waited without any being applied
 /// @param collectionPercent share of the last seconds that garbage collection took
-record Delays(long diskMillis, long applyMillis, int collectionPercent) {
-  static final Delays NONE = new Delays(0, 0, 0);
+record DelayMeter(long diskMillis, long applyMillis, int collectionPercent) {
+  static final DelayMeter NONE = new DelayMeter(0, 0, 0);
 
   private static final int CLEAR_FACTOR = 8;
 
   /// Whether this server does clearly better than another one in what that one suffers from.
-  boolean isClearlyBelow(Delays other, ServerCondition.Cause cause) {
+  boolean isClearlyBelow(DelayMeter other, ServerCondition.Cause cause) {
     return switch (cause) {
       case SLOW_DISK, HUNG_DISK -> diskMillis <= other.diskMillis / CLEAR_FACTOR;
       case STUCK_APPLY -> applyMillis <= other.applyMillis / CLEAR_FACTOR;

@@ -12,15 +12,15 @@ import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.junit.jupiter.api.Test;
 
-/// Runs [SicknessDetector] and [Succession] for the leader of three servers, in virtual time.
-class SuccessionTest {
+/// Runs [SicknessDetector] and [StepDownPolicy] for the leader of three servers, in virtual time.
+class StepDownPolicyTest {
   private static final long STEP = 100;
   private static final List<String> VOTERS = List.of("a", "b", "c");
-  private static final Delays FAST = new Delays(2, 0, 1);
-  private static final Delays SLOW = new Delays(300, 0, 1);
+  private static final DelayMeter FAST = new DelayMeter(2, 0, 1);
+  private static final DelayMeter SLOW = new DelayMeter(300, 0, 1);
 
   private final SicknessDetector detector = new SicknessDetector();
-  private final Succession succession = new Succession();
+  private final StepDownPolicy succession = new StepDownPolicy();
   private final Map<String, HealthReport> others =
       new HashMap<>(Map.of("b", report(FAST), "c", report(FAST)));
   private final List<Long> handovers = new ArrayList<>();
@@ -30,7 +30,7 @@ class SuccessionTest {
 
   @Test
   void givesWayTwoSecondsAfterItsDiskHangs() {
-    run(2_500, () -> new Delays(now, 0, 0));
+    run(2_500, () -> new DelayMeter(now, 0, 0));
     assertThat(condition.cause()).isEqualTo(Cause.HUNG_DISK);
     assertThat(handovers).containsExactly(2_000L);
   }
@@ -40,15 +40,15 @@ class SuccessionTest {
     run(
         60_000,
         () -> {
-          others.replaceAll((_, _) -> report(new Delays(Math.max(0, now - 1_200), 0, 0)));
-          return new Delays(now, 0, 0);
+          others.replaceAll((_, _) -> report(new DelayMeter(Math.max(0, now - 1_200), 0, 0)));
+          return new DelayMeter(now, 0, 0);
         });
     assertThat(handovers).isEmpty();
   }
 
   @Test
   void equallySlowDisksAreHealthy() {
-    others.replaceAll((_, _) -> report(new Delays(100, 0, 0)));
+    others.replaceAll((_, _) -> report(new DelayMeter(100, 0, 0)));
     run(60_000, () -> SLOW);
     assertThat(condition).isEqualTo(ServerCondition.HEALTHY);
   }
@@ -56,7 +56,7 @@ class SuccessionTest {
   @Test
   void staysIfTheBetterServersAreNoMajority() {
     others.remove("c");
-    run(60_000, () -> new Delays(now, 0, 0));
+    run(60_000, () -> new DelayMeter(now, 0, 0));
     assertThat(handovers).isEmpty();
   }
 
@@ -71,7 +71,7 @@ class SuccessionTest {
   void occasionalSlowSyncsChangeNothing() {
     var random = new Random(1);
     for (int probe = 0; probe < 1_200; probe++) {
-      var delays = new Delays(random.nextInt(random.nextInt(20) == 0 ? 1_900 : 70), 0, 20);
+      var delays = new DelayMeter(random.nextInt(random.nextInt(20) == 0 ? 1_900 : 70), 0, 20);
       run(500, () -> delays);
     }
     assertThat(handovers).isEmpty();
@@ -82,8 +82,8 @@ class SuccessionTest {
     run(
         80_000,
         () -> {
-          others.replaceAll((_, _) -> report(new Delays(2, now < 65_000 ? now : 0, 0)));
-          return new Delays(2, now, 0);
+          others.replaceAll((_, _) -> report(new DelayMeter(2, now < 65_000 ? now : 0, 0)));
+          return new DelayMeter(2, now, 0);
         });
     assertThat(condition.cause()).isEqualTo(Cause.STUCK_APPLY);
     assertThat(handovers).isEmpty();
@@ -92,7 +92,7 @@ class SuccessionTest {
   @Test
   void givesWayIfNearlyAllOfItsTimeIsCollection() {
     var meter = new CollectionMeter();
-    run(10_000, () -> new Delays(2, 0, meter.sample(now, now * 9 / 10)));
+    run(10_000, () -> new DelayMeter(2, 0, meter.sample(now, now * 9 / 10)));
     assertThat(condition.cause()).isEqualTo(Cause.LOW_MEMORY);
     assertThat(handovers).hasSize(1);
   }
@@ -100,7 +100,7 @@ class SuccessionTest {
   @Test
   void oneLongCollectionIsNoSickness() {
     var meter = new CollectionMeter();
-    run(30_000, () -> new Delays(2, 0, meter.sample(now, Math.clamp(now - 10_000, 0, 4_000))));
+    run(30_000, () -> new DelayMeter(2, 0, meter.sample(now, Math.clamp(now - 10_000, 0, 4_000))));
     assertThat(handovers).isEmpty();
   }
 
@@ -116,10 +116,10 @@ class SuccessionTest {
     assertThat(handovers).isEmpty();
   }
 
-  private void run(long millis, Supplier<Delays> measured) {
+  private void run(long millis, Supplier<DelayMeter> measured) {
     for (long end = now + millis; now < end; ) {
       now += STEP;
-      Delays own = measured.get();
+      DelayMeter own = measured.get();
       var electorate = new Electorate(VOTERS, others);
       condition =
           detector.step(
@@ -130,7 +130,7 @@ class SuccessionTest {
     }
   }
 
-  private static HealthReport report(Delays delays) {
+  private static HealthReport report(DelayMeter delays) {
     return new HealthReport(ServerCondition.HEALTHY, delays, 1, false, VOTERS, true, 0, "");
   }
 }

@@ -8,18 +8,19 @@ import java.util.regex.Pattern;
 /// An operator's choice of the mode. Every server adopts the greatest one that it learns of.
 ///
 /// @param number counts the choices; 0 stands for the mode of the configuration
-record Decision(long number, Mode mode) implements Comparable<Decision> {
+record ModeChoice(long number, Mode mode) implements Comparable<ModeChoice> {
   private static final Pattern FORMAT = Pattern.compile("([1-9][0-9]{0,17}) ([a-z]+)");
 
   /// Of two choices with one number, the more restrictive one wins.
-  private static final Comparator<Decision> ORDER =
-      Comparator.comparingLong(Decision::number).thenComparing(Decision::mode);
+  private static final Comparator<ModeChoice> ORDER =
+      Comparator.comparingLong(ModeChoice::number).thenComparing(ModeChoice::mode);
 
   /// Empty for invalid text, and for the number 0, which concerns only the server that has it.
-  static Optional<Decision> parse(String text) {
+  static Optional<ModeChoice> parse(String text) {
     Matcher parts = FORMAT.matcher(text.strip());
     return parts.matches()
-        ? Mode.parse(parts.group(2)).map(mode -> new Decision(Long.parseLong(parts.group(1)), mode))
+        ? Mode.parse(parts.group(2))
+            .map(mode -> new ModeChoice(Long.parseLong(parts.group(1)), mode))
         : Optional.empty();
   }
 
@@ -28,7 +29,7 @@ record Decision(long number, Mode mode) implements Comparable<Decision> {
   }
 
   @Override
-  public int compareTo(Decision other) {
+  public int compareTo(ModeChoice other) {
     return ORDER.compare(this, other);
   }
 }

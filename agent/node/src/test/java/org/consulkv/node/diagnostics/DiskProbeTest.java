@@ -1,4 +1,4 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.node.vitals.VitalsCalls.Disk;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
 import org.consulkv.ports.Clock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,4 +1,4 @@
 @NullMarked
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import static org.consulkv.node.cluster.MemberCalls.DESCRIBE;
-import static org.consulkv.node.vitals.VitalsCalls.EXAMINE;
+import static org.consulkv.node.diagnostics.DiagnosticsCalls.EXAMINE;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,10 +22,10 @@ import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
-import org.consulkv.node.vitals.Vitals.ServerVitals;
-import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
-import org.consulkv.node.vitals.VitalsCalls.Link;
-import org.consulkv.node.vitals.VitalsCalls.VitalsQuery;
+import org.consulkv.node.diagnostics.Diagnostics.ServerDiagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.AgentDiagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.DiagnosticsQuery;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcClient;
@@ -54,7 +54,7 @@ public record ServerLinks(
     return all(others().stream().map(server -> probe(server, timeout)).toList());
   }
 
-  CompletableFuture<List<ServerVitals>> examine(String token, Duration timeout) {
+  CompletableFuture<List<ServerDiagnostics>> examine(String token, Duration timeout) {
     return all(others().stream().map(server -> examine(server, token, timeout)).toList());
   }
 
@@ -122,20 +122,22 @@ public record ServerLinks(
         : new Connections("", (int) nanos.getCount() + lost, lost, nanos.getMin() / 1000);
   }
 
-  private CompletableFuture<ServerVitals> examine(Member server, String token, Duration timeout) {
+  private CompletableFuture<ServerDiagnostics> examine(
+      Member server, String token, Duration timeout) {
     InetSocketAddress address = address(server, serverPort(server));
     if (verified.servers().stream().noneMatch(known -> known.address().equals(address))) {
       return CompletableFuture.completedFuture(
-          new ServerVitals(server.name(), null, 0, "it has not answered this agent yet"));
+          new ServerDiagnostics(server.name(), null, 0, "it has not answered this agent yet"));
     }
     Instant sent = clock.now();
-    return rpc.call(address, EXAMINE.name(), EXAMINE.encodeRequest(new VitalsQuery(token)), timeout)
+    return rpc.call(
+            address, EXAMINE.name(), EXAMINE.encodeRequest(new DiagnosticsQuery(token)), timeout)
         .thenApply(encoded -> {
-          AgentVitals vitals = EXAMINE.decodeResponse(encoded);
-          long offset = leastOffsetMillis(sent, vitals.timeMillis(), clock.now());
-          return new ServerVitals(server.name(), vitals, offset, "");
+          AgentDiagnostics diagnostics = EXAMINE.decodeResponse(encoded);
+          long offset = leastOffsetMillis(sent, diagnostics.timeMillis(), clock.now());
+          return new ServerDiagnostics(server.name(), diagnostics, offset, "");
         })
-        .exceptionally(failure -> new ServerVitals(server.name(), null, 0, reason(failure)));
+        .exceptionally(failure -> new ServerDiagnostics(server.name(), null, 0, reason(failure)));
   }
 
   /// The other clock was read at some time during the call, so a slow call shows no offset.

@@ -1,4 +1,4 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DiscoveryTest {
+class AutoJoinEntryTest {
   @TempDir Path folder;
 
   @Test
   void parsesPlainAndQuotedValues() {
-    assertThat(Discovery.parse(" a=x=y provider=k8s  b=\"c \\\"d\\\" \\\\\" e= "))
-        .contains(new Discovery("k8s", Map.of("a", "x=y", "b", "c \"d\" \\", "e", "")));
-    assertThat(Discovery.parse("exec=discover addrs provider=gce"))
-        .contains(new Discovery("exec", Map.of("exec", "discover addrs provider=gce")));
-    assertThat(Discovery.parse("provider.example:8301")).isEmpty();
+    assertThat(AutoJoinEntry.parse(" a=x=y provider=k8s  b=\"c \\\"d\\\" \\\\\" e= "))
+        .contains(new AutoJoinEntry("k8s", Map.of("a", "x=y", "b", "c \"d\" \\", "e", "")));
+    assertThat(AutoJoinEntry.parse("exec=discover addrs provider=gce"))
+        .contains(new AutoJoinEntry("exec", Map.of("exec", "discover addrs provider=gce")));
+    assertThat(AutoJoinEntry.parse("provider.example:8301")).isEmpty();
   }
 
   @Test

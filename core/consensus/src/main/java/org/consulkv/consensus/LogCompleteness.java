@@ -9,14 +9,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 /// @param doubtTerm the voter may have lost acknowledged entries of terms up to this one; 0 if it
 ///   never lost any
 /// @param completeTerm its log has all entries that were committed in terms up to this one
-record Assurance(long doubtTerm, long completeTerm) {
+record LogCompleteness(long doubtTerm, long completeTerm) {
   /// Protobuf fields that the messages of Ratis lack. Release 1.0.0 ignores them and sends none.
   private static final int DOUBT_FIELD = 8301;
 
   private static final int COMPLETE_FIELD = 8302;
 
-  static Assurance of(RequestVoteReplyProto reply) {
-    return new Assurance(read(reply, DOUBT_FIELD), read(reply, COMPLETE_FIELD));
+  static LogCompleteness of(RequestVoteReplyProto reply) {
+    return new LogCompleteness(read(reply, DOUBT_FIELD), read(reply, COMPLETE_FIELD));
   }
 
   RequestVoteReplyProto addTo(RequestVoteReplyProto reply) {

@@ -13,7 +13,7 @@ import org.consulkv.base.text.Choices;
 /// Values may be credentials, so neither [#toString] nor an error contains them.
 ///
 /// @param provider [#EXEC] for a command, which is then the setting of that name
-public record Discovery(String provider, Map<String, String> settings) {
+public record AutoJoinEntry(String provider, Map<String, String> settings) {
   public static final String AWS = "aws";
   public static final String KUBERNETES = "k8s";
   public static final String EXEC = "exec";
@@ -42,18 +42,18 @@ public record Discovery(String provider, Map<String, String> settings) {
           "\\G([\\w.-]+)\\s*=(?:\\s*\"((?:[^\"\\\\]|\\\\.)*+)\"|([^\\s\"]*))(?:\\s+|$)");
   private static final Pattern PROVIDER = Pattern.compile("(^|\\s)provider\\s*=");
 
-  public Discovery {
+  public AutoJoinEntry {
     settings = Map.copyOf(settings);
   }
 
   /// Returns nothing if the entry is an address.
   ///
   /// @throws IllegalArgumentException if the entry is malformed
-  public static Optional<Discovery> parse(String entry) {
+  public static Optional<AutoJoinEntry> parse(String entry) {
     String text = entry.strip();
     if (text.startsWith("exec=")) {
       return Optional.of(
-          new Discovery(EXEC, Map.of(EXEC, text.substring("exec=".length()).strip())));
+          new AutoJoinEntry(EXEC, Map.of(EXEC, text.substring("exec=".length()).strip())));
     }
     if (!PROVIDER.matcher(text).find()) {
       return Optional.empty();
@@ -76,7 +76,7 @@ public record Discovery(String provider, Map<String, String> settings) {
               + (end + 1)
               + " of an entry with provider=");
     }
-    return Optional.of(new Discovery(provider, settings));
+    return Optional.of(new AutoJoinEntry(provider, settings));
   }
 
   /// Returns a setting; empty if it is not set.

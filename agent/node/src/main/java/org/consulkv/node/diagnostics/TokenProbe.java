@@ -1,4 +1,4 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.TokenSource;
 
 /// Finds out whether the agent's own tokens permit what they are for. The results are those of
-/// `AgentVitals.agent_token`.
+/// `AgentDiagnostics.agent_token`.
 ///
 /// Threading: immutable.
 ///

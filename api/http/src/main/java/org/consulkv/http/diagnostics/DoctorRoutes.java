@@ -8,23 +8,23 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
-import org.consulkv.node.vitals.Vitals;
-import org.consulkv.node.vitals.Vitals.ServerVitals;
-import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
-import org.consulkv.node.vitals.VitalsCalls.Backups;
-import org.consulkv.node.vitals.VitalsCalls.Certificate;
-import org.consulkv.node.vitals.VitalsCalls.Condition;
-import org.consulkv.node.vitals.VitalsCalls.Disk;
-import org.consulkv.node.vitals.VitalsCalls.Link;
-import org.consulkv.node.vitals.VitalsCalls.Protection;
-import org.consulkv.node.vitals.VitalsCalls.Replica;
+import org.consulkv.node.diagnostics.Diagnostics;
+import org.consulkv.node.diagnostics.Diagnostics.ServerDiagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.AgentDiagnostics;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Backups;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Certificate;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Condition;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Protection;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Replica;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 
 /// `GET /v1/agent/vitals`, `/v1/operator/vitals` and `/v1/internal/faults`, for `consul doctor`.
 /// The agent that receives a request answers it, so they work without a leader. Consul has none of
 /// them.
-public record VitalsRoutes(Vitals vitals) {
+public record DoctorRoutes(Diagnostics diagnostics) {
   private static final JsonMapping<Protection> PROTECTION =
       JsonMapping.of(Protection.class)
           .field("ACLPolicy")
@@ -77,8 +77,8 @@ public record VitalsRoutes(Vitals vitals) {
   private static final JsonMapping<Condition> CONDITION =
       JsonMapping.of(Condition.class).field("Node").field("Cause").field("Detail").field("Awaited");
 
-  private static final JsonMapping<AgentVitals> AGENT =
-      JsonMapping.of(AgentVitals.class)
+  private static final JsonMapping<AgentDiagnostics> AGENT =
+      JsonMapping.of(AgentDiagnostics.class)
           .field("Node")
           .field("Server")
           .field("TimeMillis")
@@ -95,10 +95,10 @@ public record VitalsRoutes(Vitals vitals) {
           .field("Conditions", CONDITION.list())
           .field("JoinError")
           .field("Faults");
-  private static final JsonMapping<ServerVitals> SERVER =
-      JsonMapping.of(ServerVitals.class)
+  private static final JsonMapping<ServerDiagnostics> SERVER =
+      JsonMapping.of(ServerDiagnostics.class)
           .field("Node")
-          .field("Vitals", AGENT, FieldOption.NULLABLE)
+          .field("Vitals", "diagnostics", AGENT, FieldOption.NULLABLE)
           .field("ClockOffsetMillis")
           .field("Error");
 
@@ -123,13 +123,13 @@ public record VitalsRoutes(Vitals vitals) {
   }
 
   private void faults(ApiRequest request) {
-    request.follow(vitals.faults(), faults -> respond(request, faults));
+    request.follow(diagnostics.faults(), faults -> respond(request, faults));
   }
 
   private void respond(ApiRequest request, List<String> faults) {
     request.json(json -> {
       json.writeStartObject();
-      json.writeBooleanField("StoresTokens", vitals.storesTokens());
+      json.writeBooleanField("StoresTokens", diagnostics.storesTokens());
       json.writeFieldName("Faults");
       TEXTS.write(json, faults);
       json.writeEndObject();
@@ -137,12 +137,12 @@ public record VitalsRoutes(Vitals vitals) {
   }
 
   private void agent(ApiRequest request) {
-    request.follow(vitals.ofAgent(), own -> request.json(json -> AGENT.write(json, own)));
+    request.follow(diagnostics.ofAgent(), own -> request.json(json -> AGENT.write(json, own)));
   }
 
   private void servers(ApiRequest request) {
     request.follow(
-        vitals.ofServers(request.effectiveToken()),
+        diagnostics.ofServers(request.effectiveToken()),
         servers -> request.json(json -> SERVER.list().write(json, servers)));
   }
 }

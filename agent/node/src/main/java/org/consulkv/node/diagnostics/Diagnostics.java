@@ -1,16 +1,16 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.vitals.VitalsCalls.AgentVitals;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.AgentDiagnostics;
 import org.jspecify.annotations.Nullable;
 
 /// Examines agents. It needs no leader, and takes a few seconds at most.
 ///
 /// Threading: thread-safe.
-public interface Vitals {
+public interface Diagnostics {
   /// Examines this agent.
-  CompletableFuture<AgentVitals> ofAgent();
+  CompletableFuture<AgentDiagnostics> ofAgent();
 
   /// Names the faults that can keep this agent from checking tokens: `gossip-key`, `no-servers`,
   /// `certificate-expired`, `server-certificate-expired`, `awaits-voters`, or the cause of a
@@ -23,13 +23,13 @@ public interface Vitals {
   /// Lets each server of the datacenter examine itself.
   ///
   /// @param token needs `operator:read`, which each server checks
-  CompletableFuture<List<ServerVitals>> ofServers(String token);
+  CompletableFuture<List<ServerDiagnostics>> ofServers(String token);
 
   /// The answer of one server.
   ///
-  /// @param vitals null if there is an error
+  /// @param diagnostics null if there is an error
   /// @param clockOffsetMillis how far its clock is at least ahead of this agent's; negative if it
   ///   is behind
-  record ServerVitals(
-      String node, @Nullable AgentVitals vitals, long clockOffsetMillis, String error) {}
+  record ServerDiagnostics(
+      String node, @Nullable AgentDiagnostics diagnostics, long clockOffsetMillis, String error) {}
 }

@@ -1,4 +1,4 @@
-package org.consulkv.node.vitals;
+package org.consulkv.node.diagnostics;
 
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.node.vitals.VitalsCalls.Disk;
+import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 

@@ -5,25 +5,26 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.server.format.json.JsonMapping;
 
 /// Whether a connection is allowed, and why.
-public record Decision(boolean allowed, String reason) {
-  public static final JsonMapping<Decision> JSON =
-      JsonMapping.of(Decision.class).field("Authorized", "allowed").field("Reason");
+public record ConnectionDecision(boolean allowed, String reason) {
+  public static final JsonMapping<ConnectionDecision> JSON =
+      JsonMapping.of(ConnectionDecision.class).field("Authorized", "allowed").field("Reason");
 
   /// The decision for connections without an intention.
   ///
   /// @param intentionPolicy `default_intention_policy`; may be empty
   /// @param aclPolicy `acl.default_policy`
-  public static Decision byDefault(String intentionPolicy, boolean aclEnabled, String aclPolicy) {
+  public static ConnectionDecision byDefault(
+      String intentionPolicy, boolean aclEnabled, String aclPolicy) {
     if (!intentionPolicy.isEmpty()) {
-      return new Decision(intentionPolicy.equals("allow"), "Default intention policy");
+      return new ConnectionDecision(intentionPolicy.equals("allow"), "Default intention policy");
     }
     return aclEnabled
-        ? new Decision(aclPolicy.equals("allow"), "Default behavior configured by ACLs")
-        : new Decision(true, "ACLs disabled, access is allowed by default");
+        ? new ConnectionDecision(aclPolicy.equals("allow"), "Default behavior configured by ACLs")
+        : new ConnectionDecision(true, "ACLs disabled, access is allowed by default");
   }
 
-  static Decision of(Intention intention) {
-    return new Decision(intention.allowsConnection(), reason(intention));
+  static ConnectionDecision of(Intention intention) {
+    return new ConnectionDecision(intention.allowsConnection(), reason(intention));
   }
 
   private static String reason(Intention intention) {
