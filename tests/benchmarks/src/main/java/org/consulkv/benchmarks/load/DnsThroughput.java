@@ -67,7 +67,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
 
   private final class Run implements AutoCloseable {
     private final Selector selector = Selector.open();
-    private final ByteBuffer question = question();
+    private final ByteBuffer question = question(type);
     private final ByteBuffer received = ByteBuffer.allocateDirect(1 << 16);
     private Histogram latencies = new Histogram();
     private long endNanos;
@@ -157,7 +157,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
   }
 
   /// A question with an EDNS record that allows large responses.
-  private ByteBuffer question() {
+  static ByteBuffer question(Type type) {
     ByteBuffer message = ByteBuffer.allocateDirect(512);
     message.putShort((short) 7).putShort((short) 0x0100);
     message.putShort((short) 1).putShort((short) 0).putShort((short) 0).putShort((short) 1);

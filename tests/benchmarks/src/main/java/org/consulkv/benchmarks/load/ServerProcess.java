@@ -214,6 +214,10 @@ final class ServerProcess implements AutoCloseable {
     return builder.start();
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   InetSocketAddress http() {
     return http;
   }

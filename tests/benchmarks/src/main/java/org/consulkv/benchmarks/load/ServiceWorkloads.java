@@ -11,7 +11,7 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 final class ServiceWorkloads {
   static final String NAME = "bench";
 
-  private static final String HEALTH = "/v1/health/service/" + NAME + "?passing";
+  static final String HEALTH = "/v1/health/service/" + NAME + "?passing";
 
   /// Reads the healthy instances of a service, each on a node of its own.
   static Workload health(int instances) {
@@ -68,23 +68,28 @@ final class ServiceWorkloads {
   /// Registers the instances of a service in the catalog, each with a node and a passing check.
   static void register(Client client, int instances) throws IOException {
     for (int i = 0; i < instances; i++) {
-      String body =
-          String.format(
-              Locale.ROOT,
-              "{\"Node\":\"node-%1$d\",\"Address\":\"10.1.%2$d.%3$d\",\"Service\":{\"ID\":\"%4$s-%1$d\","
-                  + "\"Service\":\"%4$s\",\"Port\":8080,\"Tags\":[\"v1\",\"primary\"],"
-                  + "\"Meta\":{\"version\":\"1.2.3\"}},\"Check\":{\"CheckID\":\"check-%1$d\",\"Name\":"
-                  + "\"alive\",\"Status\":\"passing\",\"ServiceID\":\"%4$s-%1$d\",\"Output\":\"HTTP"
-                  + " GET http://10.1.%2$d.%3$d:8080/health: 200 OK\"}}",
-              i,
-              i / 250,
-              i % 250 + 1,
-              NAME);
-      client.sendOk(Requests.withBody("/v1/catalog/register", body).with(0));
+      client.sendOk(registration(NAME, i));
     }
   }
 
-  private static Requests.Numbered check(int instance, String status) {
+  /// Registers node number `node` with an instance of the service and a passing check.
+  static ByteBuffer registration(String service, int node) {
+    String body =
+        String.format(
+            Locale.ROOT,
+            "{\"Node\":\"node-%1$d\",\"Address\":\"10.1.%2$d.%3$d\",\"Service\":{\"ID\":\"%4$s-%1$d\","
+                + "\"Service\":\"%4$s\",\"Port\":8080,\"Tags\":[\"v1\",\"primary\"],"
+                + "\"Meta\":{\"version\":\"1.2.3\"}},\"Check\":{\"CheckID\":\"check-%1$d\",\"Name\":"
+                + "\"alive\",\"Status\":\"passing\",\"ServiceID\":\"%4$s-%1$d\",\"Output\":\"HTTP"
+                + " GET http://10.1.%2$d.%3$d:8080/health: 200 OK\"}}",
+            node,
+            node / 250 % 256,
+            node % 250 + 1,
+            service);
+    return Requests.withBody("/v1/catalog/register", body).with(0);
+  }
+
+  static Requests.Numbered check(int instance, String status) {
     String body =
         String.format(
             Locale.ROOT,

@@ -1,0 +1,187 @@
+package org.consulkv.benchmarks.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.consulkv.benchmarks.load.OperationCounter.Step;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/// Counts what the hot paths of the distribution cost, and compares that with `budgets.txt`.
+/// `-Dcounted.dist=DIRECTORY` counts another distribution.
+@ProcessTier
+@EnabledOnOs(OS.LINUX)
+@Timeout(600)
+class HotPathsTest {
+  private static final String KEY = "bench/first";
+  private static final int INSTANCES = 50;
+  private static final int WATCHERS = 10;
+
+  @TempDir(factory = InMemory.class)
+  Path directory;
+
+  private final List<String> exceeded = new ArrayList<>();
+  private Budgets budgets;
+  private Path consul;
+  private int writes;
+
+  static final class InMemory implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+        throws IOException {
+      return Files.createTempDirectory(Path.of("/dev/shm"), "consul-counts");
+    }
+  }
+
+  @BeforeEach
+  void prepare() throws IOException {
+    budgets = Budgets.parse(Files.readString(Path.of("budgets.txt")));
+    Path distribution = Path.of(System.getProperty("counted.dist", "../../app/target/dist"));
+    consul = OperationCounter.launcher(distribution, directory);
+  }
+
+  @Test
+  void oneServerStaysWithinItsBudgets() throws IOException {
+    try (ServerProcess server = Security.NONE.start(consul);
+        Client client = Client.connect(server.http());
+        var counter = new OperationCounter(directory, List.of(server))) {
+      count("get", counter, repeat(client, Requests.get("/v1/kv/" + KEY)));
+      count("put", counter, write(client, Requests.put(KEY)));
+      count("txn-10", counter, write(client, Requests.txn("bench/txn/", 0, 10)));
+      countBlockingQueries(server, client, counter);
+      ServiceWorkloads.register(client, INSTANCES);
+      Step change = write(client, ServiceWorkloads.check(0, "passing"));
+      Step health = repeat(client, Requests.get(ServiceWorkloads.HEALTH));
+      count("health-service-50", counter, health);
+      count("health-after-change", counter, change, health);
+      try (var socket = new DatagramSocket()) {
+        socket.connect(server.dns());
+        socket.setSoTimeout(60_000);
+        count("dns-a", counter, () -> resolve(socket, DnsThroughput.Type.A));
+        count("dns-srv", counter, () -> resolve(socket, DnsThroughput.Type.SRV));
+        count("dns-after-change", counter, change, () -> resolve(socket, DnsThroughput.Type.SRV));
+      }
+      count(
+          "register-service",
+          counter,
+          () -> client.sendOk(ServiceWorkloads.registration("other", INSTANCES + writes++)));
+    }
+    assertWithinBudgets();
+  }
+
+  @Test
+  void aServerWithAccessControlStaysWithinItsBudgets() throws IOException {
+    try (ServerProcess server = Security.ACL.start(consul);
+        Client client = Client.connect(server.http());
+        var counter = new OperationCounter(directory, List.of(server))) {
+      String keyWithToken = KEY + "?token=" + Security.ACL.secret(0);
+      count("get-acl", counter, repeat(client, Requests.get("/v1/kv/" + keyWithToken)));
+      count("put-acl", counter, write(client, Requests.put(keyWithToken)));
+    }
+    assertWithinBudgets();
+  }
+
+  @Test
+  void threeServersStayWithinTheirBudgets() throws IOException {
+    try (ThreeServers servers = ThreeServers.start(consul);
+        Client leader = Client.connect(servers.leader().http());
+        Client follower = Client.connect(servers.follower().http());
+        var counter = new OperationCounter(directory, servers.all())) {
+      count("cluster-put-leader", counter, write(leader, Requests.put(KEY)));
+      count("cluster-put-follower", counter, write(follower, Requests.put(KEY)));
+    }
+    assertWithinBudgets();
+  }
+
+  /// Counts a query until it waits, and a write until the waiting queries have their responses.
+  private void countBlockingQueries(ServerProcess server, Client writer, OperationCounter counter)
+      throws IOException {
+    Step write = write(writer, Requests.put(KEY));
+    List<Client> watchers = new ArrayList<>();
+    try {
+      for (int i = 0; i < WATCHERS; i++) {
+        watchers.add(Client.connect(server.http()));
+        watchers.getLast().sendOk(Requests.get("/v1/kv/" + KEY));
+      }
+      Step wakeAll = () -> wake(write, watchers);
+      count("wake-up-10", counter, () -> block(watchers), wakeAll);
+      List<Client> one = watchers.subList(0, 1);
+      block(one);
+      count("blocking-query", counter, () -> wake(write, one), () -> block(one));
+    } finally {
+      for (Client watcher : watchers) {
+        watcher.close();
+      }
+    }
+  }
+
+  private static void block(List<Client> watchers) throws IOException {
+    for (Client watcher : watchers) {
+      watcher.send(Requests.get("/v1/kv/" + KEY + "?index=" + watcher.index()));
+    }
+  }
+
+  private static void wake(Step write, List<Client> watchers) throws IOException {
+    write.run();
+    for (Client watcher : watchers) {
+      assertThat(watcher.await()).isEqualTo(200);
+    }
+  }
+
+  private static Step repeat(Client client, ByteBuffer request) {
+    return () -> client.sendOk(request.rewind());
+  }
+
+  private Step write(Client client, Requests.Numbered request) {
+    return () -> client.sendOk(request.with(++writes));
+  }
+
+  private static void resolve(DatagramSocket socket, DnsThroughput.Type type) throws IOException {
+    ByteBuffer question = DnsThroughput.question(type);
+    byte[] message = new byte[4096];
+    int length = question.remaining();
+    question.get(message, 0, length);
+    socket.send(new DatagramPacket(message, length));
+    socket.receive(new DatagramPacket(message, message.length));
+    assertThat(ByteBuffer.wrap(message).getShort(6)).as("answers").isPositive();
+  }
+
+  private void count(String path, OperationCounter counter, Step operation) throws IOException {
+    count(path, counter, () -> {}, operation);
+  }
+
+  private void count(String path, OperationCounter counter, Step preparation, Step operation)
+      throws IOException {
+    Map<String, Long> counts =
+        counter.count(preparation, operation, soFar -> budgets.exceeded(path, soFar).isEmpty());
+    System.out.printf(
+        Locale.ROOT,
+        "counted %-22s %7d bytes %3d hand-overs %3d system-calls%n",
+        path,
+        counts.get("bytes"),
+        counts.get("hand-overs"),
+        counts.get("system-calls"));
+    exceeded.addAll(budgets.exceeded(path, counts));
+  }
+
+  private void assertWithinBudgets() {
+    assertThat(exceeded).as("counts above tests/benchmarks/budgets.txt").isEmpty();
+  }
+}
