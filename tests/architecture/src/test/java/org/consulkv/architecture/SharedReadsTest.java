@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,11 @@ class SharedReadsTest {
           "each secondary datacenter sends another digest",
           "PassingChanges",
           "is shared nevertheless: all requests to an agent use one PassingSets");
+
+  /// A server has one object of each of these types, so all of its reads have the same.
+  private static final Set<JavaClass> CAPABILITIES =
+      parts(ArchitectureTest.CLASSES.get("org.consulkv.server.Capabilities"))
+          .collect(Collectors.toSet());
 
   @Test
   void readsAreComparedByValue() {
@@ -40,7 +46,7 @@ class SharedReadsTest {
   }
 
   private static boolean hasValueEquality(JavaClass type, Set<JavaClass> seen) {
-    if (!seen.add(type) || type.isPrimitive() || type.isEnum()) {
+    if (!seen.add(type) || type.isPrimitive() || type.isEnum() || CAPABILITIES.contains(type)) {
       return true;
     }
     if (type.isArray() || type.getPackageName().equals("java.util.function")) {
