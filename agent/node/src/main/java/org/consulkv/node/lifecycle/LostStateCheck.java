@@ -39,8 +39,10 @@ public final class LostStateCheck {
               + directory.path()
               + "\" was used by a server, but its log in \""
               + directory.raft()
-              + "\" is missing; it would start with an empty store. Restore the data directory"
-              + " from a backup, or move it away to start with an empty one.");
+              + "\" is missing; it would start with an empty store. Check that its volume is"
+              + " mounted. If the log is lost, stop using this data directory: move it away, and"
+              + " the other servers fill an empty one. Restore it from a backup only if this is"
+              + " the only server; in a cluster, an older copy can lose acknowledged writes.");
     }
   }
 }

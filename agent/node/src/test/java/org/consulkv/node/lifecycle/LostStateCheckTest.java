@@ -55,4 +55,12 @@ class LostStateCheckTest {
         .hasMessageContaining("its log in")
         .hasMessageContaining("move it away");
   }
+
+  /// A voter with an older copy of its log helps to elect a leader that lacks acknowledged writes.
+  @Test
+  void advisesABackupOnlyForTheOnlyServer() throws IOException {
+    Files.writeString(folder.resolve("server_metadata.json"), "{\"last_seen_unix\":1}");
+    assertThatThrownBy(this::check)
+        .hasMessageContaining("from a backup only if this is the only server");
+  }
 }
