@@ -201,9 +201,10 @@ def names(openapi):
         if route.startswith("internal/"):
             continue
         for method, operation in methods.items():
-            found.add(f"route {method.upper()} {route}")
+            endpoint = f"route {method.upper()} {route}"
+            found.add(endpoint)
             for name in (parameter["name"] for parameter in operation["parameters"] if parameter["in"] == "query"):
-                found.add(f"parameter {name}" if name in COMMON_PARAMETERS else f"route {method.upper()} {route} ?{name}")
+                found.add(f"parameter {name}" if name in COMMON_PARAMETERS else f"{endpoint} ?{name}")
     variables = re.findall(r"\| `(CONSUL_\w+)` \|", (ROOT / "docs/reference/commands.md").read_text())
     found.update(f"variable {name}" for name in variables)
     # The options of `consul agent` are in groups, whose headings are not those of commands.
