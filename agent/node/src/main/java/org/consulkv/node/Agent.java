@@ -12,7 +12,6 @@ import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.diagnostics.Diagnostics;
 import org.consulkv.node.event.UserEvents;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
@@ -117,9 +116,6 @@ public interface Agent extends AutoCloseable {
   }
 
   Metrics metrics();
-
-  /// Limits the requests that a server accepts. Client agents have no limit.
-  RequestLimiter requestLimiter();
 
   LogStream logs();
 

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ReplicationRpc;
@@ -79,7 +78,6 @@ record ClusterNode(
     VerifiedServers servers,
     RpcMethods rpcMethods,
     Router router,
-    RequestLimiter requestLimiter,
     CatalogClient catalog,
     CatalogCheckSource aliases,
     KeyCheckClient.OfNode keyChecks,
@@ -99,6 +97,8 @@ record ClusterNode(
       StartRollback rollback) {
     ReloadableConfig reloadable = new ReloadableConfig(config);
     AgentTokens tokens = AgentTokens.of(config);
+    var limiter =
+        new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     ClusterNode node =
         config.role().server()
             ? server(
@@ -107,7 +107,8 @@ record ClusterNode(
                 metrics,
                 cluster,
                 ServerNode.start(
-                    config, reloadable, dependencies, metrics, cluster, fatal, rollback),
+                    config, reloadable, dependencies, metrics, cluster, fatal, limiter, rollback),
+                limiter,
                 reloadable,
                 tokens)
             : client(config, dependencies, network, metrics, cluster, reloadable, tokens, rollback);
@@ -121,6 +122,7 @@ record ClusterNode(
       Metrics metrics,
       ClusterMembership cluster,
       ServerNode node,
+      RequestLimiter limiter,
       ReloadableConfig reloadable,
       AgentTokens tokens) {
     Server server = node.server();
@@ -135,8 +137,7 @@ record ClusterNode(
             leadership,
             RpcRateLimiter.NONE,
             metrics);
-    RequestLimiter limiter =
-        new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
+
     var claims = new NodeClaims(server, node.servers(), cluster);
     var fences = new LeaderFences(() -> server.status().term(), dependencies.randomSource());
     var keyChecks = new ServerKeyCheckClient(server, router, claims::requireClientAgent, fences);
@@ -163,7 +164,6 @@ record ClusterNode(
         node.servers(),
         node.rpcMethods(),
         router,
-        limiter,
         catalog,
         CatalogCheckSource.of(
             server,
@@ -206,7 +206,6 @@ record ClusterNode(
         servers,
         new RpcMethods(),
         router,
-        new RequestLimiter(() -> RequestLimitConfig.DEFAULT, dependencies.clock(), metrics),
         new RemoteCatalogClient(router, tokens::agent, keyChecks.writer()),
         new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
         keyChecks,

@@ -25,7 +25,6 @@ import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.FileDescriptorLimit;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.lifecycle.Version;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
@@ -370,11 +369,6 @@ public final class RunningAgent implements Agent {
   @Override
   public UserEvents events() {
     return events;
-  }
-
-  @Override
-  public RequestLimiter requestLimiter() {
-    return node.requestLimiter();
   }
 
   @Override

@@ -45,6 +45,7 @@ import org.consulkv.rpc.RpcServer;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
@@ -117,6 +118,7 @@ final class ServerNode implements AutoCloseable {
       Metrics metrics,
       ClusterMembership cluster,
       Consumer<? super Throwable> fatal,
+      RequestLimit limit,
       StartRollback rollback) {
     String bind = config.addresses().bind();
     int number = config.ports().server();
@@ -172,7 +174,7 @@ final class ServerNode implements AutoCloseable {
     ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
     LanMembers pool =
         new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
-    Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc);
+    Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc, limit);
     rollback.add(server::close);
     ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
     modeController.ifPresent(it -> {
@@ -280,7 +282,8 @@ final class ServerNode implements AutoCloseable {
       LanMembers pool,
       Store store,
       ServerLog log,
-      ClusterRpc clusterRpc) {
+      ClusterRpc clusterRpc,
+      RequestLimit limit) {
     ServerConfig server = serverConfig(config, dependencies.identity().nodeId());
 
     return Server.start(
@@ -298,7 +301,9 @@ final class ServerNode implements AutoCloseable {
             log.file()::cluster,
             config.raft().autopilot(),
             RatisLogConfig.heartbeatInterval(config.raft().multiplier()),
-            new ServerMetrics(metrics)));
+            new ServerMetrics(metrics),
+            config.node().isInPrimaryDatacenter() ? "" : config.node().primaryDatacenter(),
+            limit));
   }
 
   /// Without a data directory, snapshots are only saved if a directory for them is configured.

@@ -25,7 +25,6 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.ui.UiFiles;
 import org.consulkv.node.acl.Authenticator;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.ports.rpc.RpcPeer;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
@@ -36,20 +35,19 @@ public final class ApiDispatcher implements RequestHandlers {
   private final LazyRoutes routes;
   private final Api api;
   private final AuditLog audit;
-  private final RequestLimiter limiter;
+
   private final AllowedNetworks writers;
   private final BrowserGuard browsers;
   private final UiFiles uiFiles;
   private final ReadHandler reading;
   private volatile Routes forAgents = new Routes();
 
-  ApiDispatcher(
-      Api api, ReadHandler reading, LazyRoutes routes, AuditLog audit, RequestLimiter limiter) {
+  ApiDispatcher(Api api, ReadHandler reading, LazyRoutes routes, AuditLog audit) {
     this.api = api;
     this.reading = reading;
     this.routes = routes;
     this.audit = audit;
-    this.limiter = limiter;
+
     config = api.config();
     writers = new AllowedNetworks(config.http().allowWriteHttpFrom());
     browsers = new BrowserGuard(config);
@@ -109,8 +107,7 @@ public final class ApiDispatcher implements RequestHandlers {
           : outside(method, path.text(), head.headers());
     }
     var request = new ApiRequest(api, route, method, path, target, head.headers(), null);
-    return new RequestPipeline(
-        request, !request.isWrite() || writers.contains(client), audit, limiter);
+    return new RouteHandler(request, !request.isWrite() || writers.contains(client), audit);
   }
 
   /// Opens a request that another agent forwarded.
@@ -125,7 +122,7 @@ public final class ApiDispatcher implements RequestHandlers {
               Optional.ofNullable(forAgents.find(path.text())).filter(_ -> hasKnownAddress(origin)))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
           .map(route -> new ApiRequest(api, route, method, path, target, headers, origin))
-          .map(request -> new RequestPipeline(request, true, audit, limiter));
+          .map(request -> new RouteHandler(request, true, audit));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }

@@ -9,6 +9,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.operation.Placement;
 
 /// The endpoints of features that consul-kv excludes. They answer with status 501 and one sentence.
 ///
@@ -62,7 +63,7 @@ final class ExcludedEndpoints {
     routes
         .at(FEDERATION_STATES)
         .on("GET", Guard.OPERATOR_READ, ExcludedEndpoints::answer)
-        .answeredBy(Route.Scope.AGENT)
+        .answeredBy(Placement.AGENT)
         .with(Route.Trait.ERRORS_CARRY_META);
   }
 

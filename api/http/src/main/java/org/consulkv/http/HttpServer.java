@@ -62,7 +62,6 @@ import org.consulkv.http.read.WaitTimes;
 import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.RequestOrigin;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.session.SessionRoutes;
 import org.consulkv.http.snapshot.SnapshotRoutes;
@@ -85,8 +84,8 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
-import org.consulkv.server.engine.log.ReadBarrier;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.slf4j.Logger;
@@ -217,8 +216,6 @@ public final class HttpServer implements AutoCloseable {
     RequestForwarder forwarder =
         new RequestForwarder(
             agent.router(), agent.server(), timeouts, agentConfig.cache(), mayBlock);
-    RequestRouting routing =
-        new RequestRouting(config.datacenter(), agentConfig.node().primaryDatacenter(), forwarder);
 
     Authenticator access =
         new Authenticator(
@@ -233,11 +230,15 @@ public final class HttpServer implements AutoCloseable {
             agent.tokens(),
             agentConfig.acl(),
             config.nodeName());
-    Optional<OperationExecutor> operations = agent.server().map(Server::operations);
+    Optional<ReplicaStatus> replica = agent.server().map(Server::replica);
+    Gateway gateway =
+        agent
+            .server()
+            .map(server -> server.gateway().with(access))
+            .orElseGet(() -> Gateway.ofClientAgent(config.datacenter(), access));
     ReadHandler reading =
         new ReadHandler(
-            () -> operations.map(OperationExecutor::contact).orElse(ReadBarrier.Contact.NONE),
-            routing,
+            () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
             new SystemRandomSource(),
             config.defaultWait(),
             config.maxWait(),
@@ -246,13 +247,12 @@ public final class HttpServer implements AutoCloseable {
         .metrics()
         .gauge(
             GaugeMetric.RPC_QUERIES_BLOCKING,
-            () -> operations.map(OperationExecutor::waiting).orElse(0));
+            () -> agent.server().map(Server::waitingQueries).orElse(0));
     return new ApiDispatcher(
-        new Api(config, routing, access, operations, agent.server().map(Server::capabilities)),
+        new Api(config, gateway, forwarder, access, agent.server().map(Server::capabilities)),
         reading,
-        routes(agent, config, reading, routing, mayBlock),
-        audit,
-        agent.requestLimiter());
+        routes(agent, config, reading, mayBlock),
+        audit);
   }
 
   /// Only servers have a port for calls, so other agents have nothing to verify.
@@ -265,11 +265,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static LazyRoutes routes(
-      Agent agent,
-      ApiConfig config,
-      ReadHandler reading,
-      RequestRouting routing,
-      Executor mayBlock) {
+      Agent agent, ApiConfig config, ReadHandler reading, Executor mayBlock) {
     var kv = new KvRoutes(reading, agent.server().map(Server::clock).orElseGet(SystemClock::new));
     Supplier<Routes> kvAndStatus =
         () -> {
@@ -284,7 +280,7 @@ public final class HttpServer implements AutoCloseable {
         initial,
         () -> {
           Routes routes = kvAndStatus.get();
-          addRemaining(agent, config, reading, routing, mayBlock, routes);
+          addRemaining(agent, config, reading, mayBlock, routes);
           routes.measure(agent.metrics(), config.nodeName());
           ExcludedEndpoints.addTo(routes);
           return routes;
@@ -292,15 +288,9 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private static void addRemaining(
-      Agent agent,
-      ApiConfig config,
-      ReadHandler reading,
-      RequestRouting routing,
-      Executor mayBlock,
-      Routes routes) {
+      Agent agent, ApiConfig config, ReadHandler reading, Executor mayBlock, Routes routes) {
     new TxnRoutes(
             reading,
-            routing,
             config.datacenter(),
             config.maxValueBytes(),
             agent.config().kv().txnMaxOps(),
@@ -308,18 +298,18 @@ public final class HttpServer implements AutoCloseable {
         .addTo(routes, config.maxTxnBytes());
     new SessionRoutes(reading).addTo(routes);
     new QueryRoutes(reading).addTo(routes);
-    new ConfigRoutes(reading, routing).addTo(routes);
+    new ConfigRoutes(reading).addTo(routes);
     var ca = new CaRoutes(reading, agent.identities()::authority);
     ca.addTo(routes);
     new DiscoveryChainRoutes(reading, ca).addTo(routes);
     new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
-    new IntentionRoutes(reading, routing).addTo(routes);
+    new IntentionRoutes(reading).addTo(routes);
     new AuthorizeRoutes(reading).addTo(routes);
-    new EventRoutes(reading, agent.events(), routing).addTo(routes);
+    new EventRoutes(reading, agent.events()).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
     new HealthRoutes(reading, config.streaming()).addTo(routes);
-    new RegisterRoutes(routing, config.datacenter(), agent.maintenance()).addTo(routes);
-    new CoordinateRoutes(reading, routing, agent::datacenters).addTo(routes);
+    new RegisterRoutes(config.datacenter(), agent.maintenance()).addTo(routes);
+    new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);
     new OperatorRoutes(reading).addTo(routes);
@@ -338,17 +328,16 @@ public final class HttpServer implements AutoCloseable {
     new TakeoverRoutes(agent.takeover()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
-    addAcl(agent, reading, routing, mayBlock, routes);
+    addAcl(agent, reading, mayBlock, routes);
   }
 
-  private static void addAcl(
-      Agent agent, ReadHandler reading, RequestRouting routing, Executor mayBlock, Routes routes) {
+  private static void addAcl(Agent agent, ReadHandler reading, Executor mayBlock, Routes routes) {
 
     AgentConfig config = agent.config();
     AgentPolicy policy =
         new AgentPolicy(
             config.node().name(), config.acl().defaultPolicy(), config.acl().downPolicy());
-    var acl = new AclRoutes(reading, routing, policy, config.process().dataDir(), mayBlock);
+    var acl = new AclRoutes(reading, policy, config.process().dataDir(), mayBlock);
     if (!config.acl().enabled()
         && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
       Routes enabled = new Routes();

@@ -31,7 +31,6 @@ import org.consulkv.node.diagnostics.Diagnostics.ServerDiagnostics;
 import org.consulkv.node.diagnostics.DiagnosticsCalls;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
@@ -275,6 +274,10 @@ final class FakeAgent implements Agent {
 
   @Override
   public Metrics metrics() {
+    return noMetrics();
+  }
+
+  static Metrics noMetrics() {
     return new Metrics() {
       @Override
       public Counter counter(CounterMetric metric, String... labels) {
@@ -330,11 +333,6 @@ final class FakeAgent implements Agent {
 
   @Override
   public void close() {}
-
-  @Override
-  public RequestLimiter requestLimiter() {
-    return new RequestLimiter(config.limits()::requests, new SystemClock(), metrics());
-  }
 
   /// Delivers an event as a pool of one member does.
   private CompletableFuture<Void> loopBack(UserEvent event) {

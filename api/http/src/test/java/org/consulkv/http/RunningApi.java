@@ -20,6 +20,7 @@ import org.consulkv.config.ListenAddress;
 import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.consensus.LogLimits;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;
@@ -95,6 +96,19 @@ final class RunningApi implements AutoCloseable {
     this("", network, name, datacenter, acl, settings);
   }
 
+  private static ClusterContext context(AgentConfig config, ClusterContext alone) {
+    return new ClusterContext(
+        alone.pool(),
+        alone.membership(),
+        alone.calls(),
+        alone.cluster(),
+        alone.autopilot(),
+        alone.heartbeat(),
+        alone.observer(),
+        config.node().isInPrimaryDatacenter() ? "" : config.node().primaryDatacenter(),
+        new RequestLimiter(config.limits()::requests, new SystemClock(), FakeAgent.noMetrics()));
+  }
+
   /// The only server of a cluster with this identity.
   static RunningApi ofCluster(String identity) {
     return new RunningApi(identity, new TestNetwork(), "node1", "dc1", AclSettings.DISABLED);
@@ -107,6 +121,7 @@ final class RunningApi implements AutoCloseable {
       String datacenter,
       AclSettings acl,
       String... settings) {
+    AgentConfig config = config(name, datacenter, settings);
     ServerConfig serverConfig = ServerConfig.of(name, NODE_ID, datacenter, "127.0.0.1", acl);
     server =
         Server.start(
@@ -117,8 +132,8 @@ final class RunningApi implements AutoCloseable {
             new SystemRandomSource(),
             new SystemHeap(),
             serverConfig,
-            ClusterContext.of(ClusterContext.none(serverConfig).pool(), cluster));
-    AgentConfig config = config(name, datacenter, settings);
+            context(config, ClusterContext.of(ClusterContext.none(serverConfig).pool(), cluster)));
+
     Leadership own =
         new Leadership() {
           @Override

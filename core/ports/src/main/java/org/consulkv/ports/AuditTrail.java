@@ -1,10 +1,11 @@
 package org.consulkv.ports;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// The audit event of one request. The front end opens it with the details of its protocol, and the
-/// executor of operations adds what the request does.
+/// gateway adds what the request does.
 ///
 /// Threading: thread-safe.
 public interface AuditTrail {
@@ -17,6 +18,16 @@ public interface AuditTrail {
         @Override
         public void denied() {}
       };
+
+  /// The result of [#start] if nothing has to be recorded first.
+  CompletableFuture<Void> STARTED = CompletableFuture.completedFuture(null);
+
+  /// Records the start of the request, at the first call.
+  ///
+  /// @return completes when the request may run
+  default CompletableFuture<Void> start() {
+    return STARTED;
+  }
 
   /// Names the objects of the request as `kind:name`. A later call replaces the names, unless it
   /// has none.

@@ -3,6 +3,7 @@ package org.consulkv.server;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.ports.LogMembership;
+import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.peer.ServerClient;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -18,6 +19,7 @@ import org.consulkv.state.autopilot.AutopilotConfig;
 ///   if there is none
 /// @param autopilot autopilot's configuration for a new cluster
 /// @param heartbeat interval of the leader's heartbeats to its followers
+/// @param primaryDatacenter empty if this is the primary one
 public record ClusterContext(
     ClusterMembers pool,
     LogMembership membership,
@@ -25,7 +27,9 @@ public record ClusterContext(
     Supplier<String> cluster,
     AutopilotConfig autopilot,
     Duration heartbeat,
-    ServerObserver observer) {
+    ServerObserver observer,
+    String primaryDatacenter,
+    RequestLimit requestLimit) {
 
   /// A server without other agents.
   public static ClusterContext none(ServerConfig config) {
@@ -46,6 +50,8 @@ public record ClusterContext(
         () -> cluster,
         AutopilotConfig.DEFAULT,
         Duration.ZERO,
-        ServerObserver.NONE);
+        ServerObserver.NONE,
+        "",
+        RequestLimit.NONE);
   }
 }

@@ -32,12 +32,14 @@ import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.capacity.PinnedRows;
 import org.consulkv.server.engine.capacity.StoreCapacity;
 import org.consulkv.server.engine.gateway.CallExecutor;
+import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.CommandStamper;
 import org.consulkv.server.engine.log.LeaderRetry;
 import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.operation.Engine;
@@ -82,6 +84,7 @@ public final class Server implements AutoCloseable {
   private final OperationExecutor operations;
   private final ServerTokens tokens;
   private final CallExecutor calls;
+  private final Gateway gateway;
 
   private final ReplicaComparison replicas;
   private final ServerConditions conditions;
@@ -123,7 +126,17 @@ public final class Server implements AutoCloseable {
     this.clock = clock;
     var probes = new ProbePermissions(context.pool());
     var engine =
-        new Engine(store, writes, reads, probes, config.acl(), cluster, clock, randomSource);
+        new Engine(
+            store,
+            writes,
+            reads,
+            probes,
+            config.acl(),
+            cluster,
+            clock,
+            randomSource,
+            blockingQueries,
+            timers);
     operations = new OperationExecutor(reads, blockingQueries, engine);
     var coordinates = new CoordinateBatcher(writes.automatic(), timers);
     var transactions =
@@ -140,6 +153,13 @@ public final class Server implements AutoCloseable {
     var aclResolver = new AclResolver(clock, config.acl(), context.observer());
     tokens = new ServerTokens(aclResolver, reads, log::leads);
     calls = new CallExecutor(operations, tokens, timers);
+    gateway =
+        Gateway.ofServer(
+            config.datacenter(),
+            context.primaryDatacenter(),
+            tokens,
+            context.requestLimit(),
+            engine);
     var queries =
         new PreparedQueries(
             store::snapshot,
@@ -316,6 +336,20 @@ public final class Server implements AutoCloseable {
   /// The only way to the state for callers.
   public OperationExecutor operations() {
     return operations;
+  }
+
+  /// The only way to the state for callers.
+  public Gateway gateway() {
+    return gateway;
+  }
+
+  /// The number of blocking queries that wait.
+  public int waitingQueries() {
+    return blockingQueries.parked();
+  }
+
+  public ReplicaStatus replica() {
+    return reads;
   }
 
   public ServerTokens tokens() {

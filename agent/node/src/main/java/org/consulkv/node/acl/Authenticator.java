@@ -14,7 +14,7 @@ import org.consulkv.server.engine.permission.TokenSource;
 /// token.
 ///
 /// Threading: thread-safe.
-public final class Authenticator {
+public final class Authenticator implements TokenSource {
   private final boolean enabled;
   private final TokenSource source;
   private final AgentTokens tokens;
@@ -69,18 +69,17 @@ public final class Authenticator {
     return enabled ? tokens.secret(AgentTokens.Kind.DEFAULT) : "";
   }
 
-  /// As [TokenSource#resolve]. The agent accepts its recovery token whatever the servers know.
+  /// The agent accepts its recovery token whatever the servers know.
+  @Override
   public ResolvedToken resolve(String secret) {
     return !secret.isEmpty() && secret.equals(tokens.secret(AgentTokens.Kind.AGENT_RECOVERY))
         ? recovery
         : source.resolve(secret);
   }
 
-  /// Authenticates a caller while access control is enabled.
-  ///
-  /// @throws ApiException if the token is not known here
+  @Override
   public Caller authenticate(String secret, AuditTrail audit) {
-    return Caller.of(() -> resolve(secret), audit);
+    return enabled ? Caller.of(() -> resolve(secret), audit) : Caller.unrestricted(audit);
   }
 
   /// The accessor of a token, for the audit log; empty if the token is unknown or access control is
@@ -103,18 +102,18 @@ public final class Authenticator {
     }
   }
 
-  /// As [TokenSource#hasExpired].
+  @Override
   public boolean hasExpired(String secret) {
     return enabled && source.hasExpired(secret);
   }
 
-  /// As [TokenSource#confirm].
+  @Override
   public CompletableFuture<Boolean> confirm(String secret) {
     return source.confirm(secret);
   }
 
-  /// As [TokenSource#refresh].
+  @Override
   public Optional<CompletableFuture<Void>> refresh(String secret) {
-    return source.refresh(secret);
+    return enabled ? source.refresh(secret) : Optional.empty();
   }
 }

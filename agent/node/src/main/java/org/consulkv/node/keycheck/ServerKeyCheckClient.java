@@ -28,6 +28,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Caller;
@@ -158,9 +159,9 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
             return agentReport(RpcPeer.current(), batch, AuditTrail.NONE);
           }
           limiter.admit(
-              server.leads() ? RequestLimiter.Kind.LEADER_WRITE : RequestLimiter.Kind.WRITE,
+              server.leads() ? RequestLimit.Kind.LEADER_WRITE : RequestLimit.Kind.WRITE,
               KeyCheckCalls.REPORT.name(),
-              () -> "agent");
+              "agent");
           return auditedReport(methods.audit(), batch);
         });
     onReport(methods.openTo(CallerRole.SERVER), KeyCheckCalls.SERVER_REPORT, this::serverReport);

@@ -9,6 +9,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.RequestLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,17 +21,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threading: thread-safe; the buckets are guarded by this object's lock, which is not taken while
 /// the limits are disabled.
-public final class RequestLimiter {
+public final class RequestLimiter implements RequestLimit {
   private static final Logger LOG = LoggerFactory.getLogger("agent.server.rpc-rate-limit");
   private static final int LOG_LINES_PER_SECOND = 10;
-
-  /// The limit against which a request counts.
-  public enum Kind {
-    READ,
-    WRITE,
-    /// A write on the leader, which no other server could execute.
-    LEADER_WRITE
-  }
 
   private final Supplier<RequestLimitConfig> limits;
   private final Clock clock;
@@ -50,16 +43,8 @@ public final class RequestLimiter {
     writes = bucket(current.writeRate());
   }
 
-  public boolean isEnabled() {
-    return limits.get().mode() != Mode.DISABLED;
-  }
-
-  /// Counts a request.
-  ///
-  /// @param operation a label of the metric, so one of a fixed set
-  /// @param source the caller, for the log
-  /// @throws ApiException if it exceeds an enforced limit
-  public void admit(Kind kind, String operation, Supplier<String> source) {
+  @Override
+  public void admit(Kind kind, String operation, String address) {
     Mode mode = limits.get().mode();
     if (mode == Mode.DISABLED || tryTake(kind)) {
       return;
@@ -76,7 +61,7 @@ public final class RequestLimiter {
     if (mayLog()) {
       LOG.atDebug()
           .addKeyValue("rpc", operation)
-          .addKeyValue("source_addr", source.get())
+          .addKeyValue("source_addr", address)
           .addKeyValue("limit_type", type)
           .addKeyValue("limit_enforced", enforced)
           .log("RPC exceeded allowed rate limit");

@@ -41,6 +41,7 @@ import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Caller;
@@ -138,7 +139,7 @@ public final class CatalogRpcHandler {
   }
 
   private CompletableFuture<Bytes> view(NodeQuery call) {
-    limiter.admit(RequestLimiter.Kind.READ, VIEW.name(), () -> "agent");
+    limiter.admit(RequestLimit.Kind.READ, VIEW.name(), "agent");
     return afterBarrier(call.token())
         .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), WORKERS);
   }
@@ -177,9 +178,9 @@ public final class CatalogRpcHandler {
       throw new RpcException(Reason.NO_LEADER, "not the leader");
     }
     limiter.admit(
-        server.leads() ? RequestLimiter.Kind.LEADER_WRITE : RequestLimiter.Kind.WRITE,
+        server.leads() ? RequestLimit.Kind.LEADER_WRITE : RequestLimit.Kind.WRITE,
         CHANGE.name(),
-        () -> "agent");
+        "agent");
     RpcPeer peer = RpcPeer.current();
     if (request.command().length() <= MemoryBudget.SMALL_BYTES) {
       return change(peer, request);

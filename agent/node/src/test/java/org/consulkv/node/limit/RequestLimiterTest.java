@@ -6,10 +6,10 @@ import java.time.Duration;
 import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.RequestLimitConfig.Mode;
 import org.consulkv.config.TelemetryConfig;
-import org.consulkv.node.limit.RequestLimiter.Kind;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.RequestLimit.Kind;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class RequestLimiterTest {
     int admitted = 0;
     for (int i = 0; i < 100; i++) {
       try {
-        limiter.admit(kind, "op", () -> "client");
+        limiter.admit(kind, "op", "client");
         admitted++;
       } catch (ApiException e) {
         assertThat(e.kind()).isEqualTo(ErrorKind.TOO_MANY_REQUESTS);

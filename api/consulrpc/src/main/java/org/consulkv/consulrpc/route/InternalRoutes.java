@@ -36,6 +36,7 @@ import org.consulkv.server.discovery.overview.DumpReads;
 import org.consulkv.server.discovery.overview.Topology;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
@@ -142,7 +143,7 @@ public final class InternalRoutes {
     routes
         .at(EVENT)
         .on("PUT", Guard.on(Resource.EVENT, Access.WRITE), endpoints::fire)
-        .answeredBy(Route.Scope.SERVER);
+        .answeredBy(Placement.HEALTHY_SERVER);
     routes
         .at(CERTIFICATE)
         .on("POST", Guard.LEFT_TO_OPERATION, endpoints::sign, SigningRequest.MAX_CHARACTERS);
@@ -308,16 +309,15 @@ public final class InternalRoutes {
     routes
         .at(LEGACY_TOKENS)
         .onBlockingGet(
-            Guard.ACL_WRITE,
-            inPrimary(call -> reading.answer(call, new LegacyTokens.All(), tokens)))
+            Guard.ACL_WRITE, (call -> reading.answer(call, new LegacyTokens.All(), tokens)))
         .on(
             "PUT",
             Guard.ACL_WRITE,
-            inPrimary(call -> call.respond(call.decode(LegacyTokens.PUT::read), LegacyTokens.JSON)))
+            (call -> call.respond(call.decode(LegacyTokens.PUT::read), LegacyTokens.JSON)))
         .on(
             "DELETE",
             Guard.ACL_WRITE,
-            inPrimary(call ->
+            (call ->
                 call.run(
                     new LegacyTokens.Delete(call.decode(LegacyTokens.PUT::read).secret()),
                     _ -> call.ok())));
@@ -326,14 +326,10 @@ public final class InternalRoutes {
         .on(
             "POST",
             Guard.FILTERED,
-            inPrimary(call ->
+            (call ->
                 reading.answer(
                     call, new LegacyTokens.Get(new String(call.rawBody(), UTF_8)), tokens)))
-        .answeredBy(Route.Scope.SERVER);
-  }
-
-  private static Route.Endpoint inPrimary(Route.Endpoint endpoint) {
-    return call -> call.api().routing().inPrimary(endpoint).answer(call);
+        .answeredBy(Placement.HEALTHY_SERVER);
   }
 
   private void fire(ApiRequest call) {

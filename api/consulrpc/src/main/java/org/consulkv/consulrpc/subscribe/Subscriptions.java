@@ -43,12 +43,12 @@ public final class Subscriptions {
 
     @Override
     public Duration lastContact() {
-      return server.operations().contact().last();
+      return server.replica().contact().last();
     }
 
     @Override
     public long restoreIndex() {
-      return server.operations().restoreIndex();
+      return server.replica().restoreIndex();
     }
   }
 

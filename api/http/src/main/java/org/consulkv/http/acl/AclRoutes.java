@@ -15,10 +15,9 @@ import java.util.concurrent.Executor;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
-import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -35,11 +34,7 @@ import org.consulkv.server.security.replication.ReplicationStatus;
 /// @param dataDir of the agent, if it has one
 /// @param mayBlock reads and deletes files
 public record AclRoutes(
-    ReadHandler reading,
-    RequestRouting routing,
-    AgentPolicy agent,
-    Optional<Path> dataDir,
-    Executor mayBlock) {
+    ReadHandler reading, AgentPolicy agent, Optional<Path> dataDir, Executor mayBlock) {
   /// Endpoints of tokens with rules of their own, which Consul 1.11 removed.
   private static final String[][] REMOVED = {
     {"/v1/acl/clone/", "PUT"},
@@ -51,15 +46,15 @@ public record AclRoutes(
   };
 
   public void addTo(Routes routes) {
-    var primary = new PrimaryRouting(reading, routing);
-    new AclTokenRoutes(reading, agent).addTo(routes, primary);
-    new PolicyRoutes(reading, routing).addTo(routes);
+
+    new AclTokenRoutes(reading, agent).addTo(routes);
+    new PolicyRoutes(reading).addTo(routes);
     new AuthMethodRoutes(reading).addTo(routes);
-    LoginRoutes.addTo(routes, primary);
+    LoginRoutes.addTo(routes);
     TemplatedPolicyRoutes.addTo(routes);
     routes
         .at("/v1/acl/bootstrap")
-        .on("PUT", Guard.NONE, routing.inPrimary(this::bootstrap))
+        .on("PUT", Guard.NONE, this::bootstrap)
         .describe("bootstrapAcl", "Create the first management token", ApiType.TOKEN)
         .documentsBody(ApiType.BOOTSTRAP);
     routes
@@ -74,24 +69,23 @@ public record AclRoutes(
         .describe(
             "readAclReplication",
             "Read the state of the replication from the primary datacenter",
-            ApiType.REPLICATION)
-        .answeredBy(Route.Scope.LEADER);
+            ApiType.REPLICATION);
     routes
         .at("/v1/internal/acl/authorize")
         .on("POST", Guard.FILTERED, AclRoutes::authorize)
         .describe(
             "checkPermissions", "Check permissions of the token", ApiType.PERMISSION_CHECK.list())
         .documentsBody(ApiType.PERMISSION_CHECK.list())
-        .answeredBy(Route.Scope.SERVER);
+        .answeredBy(Placement.HEALTHY_SERVER);
     routes
         .at("/v1/acl/rules/translate")
         .on("POST", ACL_READ, AclRoutes::translate)
         .describe("translateRules", "Translate rules from the legacy syntax", ApiType.TEXT)
         .documentsBody(ApiType.TEXT)
-        .answeredBy(Route.Scope.AGENT);
+        .answeredBy(Placement.AGENT);
     routes
         .at("/v1/acl/rules/translate/{id}")
-        .on("GET", ACL_READ, primary.unlessReplicated(AclRoutes::translateToken))
+        .on("GET", ACL_READ, AclRoutes::translateToken)
         .describe("translateTokenRules", "Translate the rules of a legacy token", ApiType.TEXT);
     for (String[] removed : REMOVED) {
       String message =
@@ -99,7 +93,7 @@ public record AclRoutes(
       routes
           .at(removed[0])
           .on(removed[1], Guard.NONE, request -> text(request, 410, message))
-          .answeredBy(Route.Scope.AGENT);
+          .answeredBy(Placement.AGENT);
     }
   }
 
@@ -109,7 +103,7 @@ public record AclRoutes(
             ? ""
             : AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
     var reset = new BootstrapReset(dataDir);
-    routing.require(request);
+
     request.follow(
         CompletableFuture.supplyAsync(reset::index, mayBlock),
         index ->

@@ -36,12 +36,10 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
   private static final ResponseFormat<List<TokenView>> TOKENS =
       ResponseFormat.list(AclJson.TOKEN::write);
 
-  void addTo(Routes routes, PrimaryRouting primary) {
+  void addTo(Routes routes) {
     Route.Endpoint create =
-        primary.unless(
-            request -> token(request).local(),
-            request -> request.respond(new TokenWrites.Create(token(request)), AclJson.TOKEN));
-    Route.Endpoint update = primary.unlessLocal(AclTokenRoutes::isLocal, AclTokenRoutes::update);
+        request -> request.respond(new TokenWrites.Create(token(request)), AclJson.TOKEN);
+    Route.Endpoint update = AclTokenRoutes::update;
     Route.Endpoint delete =
         request -> AclRequests.delete(request, new TokenWrites.Delete(pathId(request, "token")));
     Route.Endpoint readOwn =
@@ -55,7 +53,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .documentsBody(ApiType.TOKEN);
     routes
         .at("/v1/acl/token/{id}")
-        .onBlockingGet(ACL_READ, primary.unlessReplicated(this::read))
+        .onBlockingGet(ACL_READ, this::read)
         .describe("readToken", "Read a token by its accessor", ApiType.TOKEN)
         .takes(Parameter.EXPANDED)
         .on(
@@ -67,24 +65,20 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .describeBelow(
             "/clone", "cloneToken", "Create a token with the same permissions", ApiType.TOKEN)
         .documentsBody(ApiType.TOKEN)
-        .on("DELETE", Guard.ACL_WRITE, primary.unlessLocal(AclTokenRoutes::isLocal, delete))
+        .on("DELETE", Guard.ACL_WRITE, delete)
         .describe("deleteToken", "Delete a token", ApiType.BOOL)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/token/self")
-        .onBlockingGet(Guard.NONE, primary.unlessReplicated(readOwn))
+        .onBlockingGet(Guard.NONE, readOwn)
         .describe("readOwnToken", "Read the token of the request", ApiType.TOKEN)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")
-        .onBlockingGet(ACL_READ, primary.unlessReplicated(this::list))
+        .onBlockingGet(ACL_READ, this::list)
         .describe("listTokens", "List the tokens", ApiType.TOKEN.list())
         .takes(Parameter.POLICY, Parameter.ROLE, Parameter.AUTHMETHOD, Parameter.SERVICENAME)
         .with(ERRORS_CARRY_META);
-  }
-
-  private static TokenReads.Condition isLocal(ApiRequest request) {
-    return new TokenReads.IsLocal(request.restText().split("/", 2)[0]);
   }
 
   private static NewToken token(ApiRequest request) {

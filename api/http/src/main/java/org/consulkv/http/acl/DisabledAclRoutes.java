@@ -4,6 +4,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.server.engine.operation.Placement;
 
 /// The endpoints of access control while it is disabled: every request is refused.
 public final class DisabledAclRoutes {
@@ -18,14 +19,14 @@ public final class DisabledAclRoutes {
       routes
           .at("/debug/pprof/")
           .on("GET", Guard.NONE, DisabledAclRoutes::refuse)
-          .answeredBy(Route.Scope.AGENT);
+          .answeredBy(Placement.AGENT);
     }
     for (Route original : enabled.all().toList()) {
       Route route = routes.at(original.path()).describeLike(original);
       for (Route.Method method : original.methods()) {
         route.on(method.name(), Guard.NONE, DisabledAclRoutes::refuse);
       }
-      route.answeredBy(Route.Scope.AGENT);
+      route.answeredBy(Placement.AGENT);
     }
   }
 

@@ -11,7 +11,6 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.security.acl.AclJson;
-import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.login.LoginOperations;
 
 /// `/v1/acl/login`, `/v1/acl/logout`, `/v1/acl/oidc`, and the auth methods that a login page
@@ -27,12 +26,10 @@ final class LoginRoutes {
 
   private LoginRoutes() {}
 
-  static void addTo(Routes routes, PrimaryRouting primary) {
+  static void addTo(Routes routes) {
     Route.Endpoint logout =
-        primary.unlessLocal(
-            request -> new TokenReads.IsLocalSecret(request.effectiveToken()),
-            request ->
-                AclRequests.delete(request, new LoginOperations.Logout(request.effectiveToken())));
+        request ->
+            AclRequests.delete(request, new LoginOperations.Logout(request.effectiveToken()));
     routes
         .at("/v1/acl/login")
         .on("POST", Guard.NONE, LoginRoutes::login)

@@ -16,7 +16,6 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -32,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// `/v1/acl/policy`, `/v1/acl/policies`, `/v1/acl/role` and `/v1/acl/roles`.
-record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
+record PolicyRoutes(ReadHandler reading) {
   private static final Logger LOG = LoggerFactory.getLogger(PolicyRoutes.class);
   private static final Response.HeaderName WARNING = Response.HeaderName.of("X-Consul-Warning");
   private static final Entry<Policy> POLICY =
@@ -44,8 +43,8 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
       ResponseFormat.list(AclJson.ROLE::write);
 
   void addTo(Routes routes) {
-    Route.Endpoint writePolicy = routing.inPrimary(PolicyRoutes::writePolicy);
-    Route.Endpoint writeRole = routing.inPrimary(PolicyRoutes::writeRole);
+    Route.Endpoint writePolicy = PolicyRoutes::writePolicy;
+    Route.Endpoint writeRole = PolicyRoutes::writeRole;
     Route.Endpoint deletePolicy =
         request -> delete(request, new PolicyOperations.Delete(pathId(request, "policy")));
     Route.Endpoint deleteRole =
@@ -70,7 +69,7 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
                 .describe("updatePolicy", "Replace a policy", ApiType.POLICY)
                 .documentsBody(ApiType.POLICY)
                 .documentsHeader("X-Consul-Warning")
-                .on("DELETE", Guard.ACL_WRITE, routing.inPrimary(deletePolicy))
+                .on("DELETE", Guard.ACL_WRITE, deletePolicy)
                 .describe("deletePolicy", "Delete a policy", ApiType.BOOL),
             routes
                 .at("/v1/acl/policy/name/{name}")
@@ -90,7 +89,7 @@ record PolicyRoutes(ReadHandler reading, RequestRouting routing) {
                 .on("PUT", Guard.ACL_WRITE, writeRole)
                 .describe("updateRole", "Replace a role", ApiType.ROLE)
                 .documentsBody(ApiType.ROLE)
-                .on("DELETE", Guard.ACL_WRITE, routing.inPrimary(deleteRole))
+                .on("DELETE", Guard.ACL_WRITE, deleteRole)
                 .describe("deleteRole", "Delete a role", ApiType.BOOL),
             routes
                 .at("/v1/acl/role/name/{name}")

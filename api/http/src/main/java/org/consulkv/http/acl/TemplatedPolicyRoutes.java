@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.Choices;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.PolicyTemplate;
 import org.consulkv.state.acl.Policy;
@@ -21,18 +21,18 @@ final class TemplatedPolicyRoutes {
         .on("GET", AclRequests.ACL_READ, TemplatedPolicyRoutes::list)
         .describe(
             "listPolicyTemplates", "List the templates of policies", ApiType.POLICY_TEMPLATE.map())
-        .answeredBy(Route.Scope.AGENT);
+        .answeredBy(Placement.AGENT);
     routes
         .at("/v1/acl/templated-policy/name/{name}")
         .on("GET", AclRequests.ACL_READ, TemplatedPolicyRoutes::read)
         .describe("readPolicyTemplate", "Read a template", ApiType.POLICY_TEMPLATE)
-        .answeredBy(Route.Scope.AGENT);
+        .answeredBy(Placement.AGENT);
     routes
         .at("/v1/acl/templated-policy/preview/{name}")
         .on("POST", AclRequests.ACL_READ, TemplatedPolicyRoutes::preview)
         .describe("previewPolicyTemplate", "Show the policy of a template", ApiType.POLICY)
         .documentsBody(ApiType.NAMED)
-        .answeredBy(Route.Scope.AGENT);
+        .answeredBy(Placement.AGENT);
   }
 
   private static void list(ApiRequest request) {

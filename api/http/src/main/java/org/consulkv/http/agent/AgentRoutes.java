@@ -15,7 +15,6 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
-import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -30,6 +29,7 @@ import org.consulkv.server.cluster.operator.Readiness;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.filter.Selectors;
@@ -108,7 +108,7 @@ public final class AgentRoutes {
         .on("GET", Guard.FILTERED, this::agents)
         .describe("uiListAgents", "List the agents with their releases", ApiType.OBJECT.list())
         .takes(Parameter.FILTER)
-        .answeredBy(Route.Scope.DATACENTER);
+        .answeredBy(Placement.DATACENTER);
   }
 
   private void self(ApiRequest request) {
@@ -139,7 +139,7 @@ public final class AgentRoutes {
 
   /// Lists the members of a datacenter with their releases.
   private void agents(ApiRequest request) {
-    request.api().routing().require(request);
+    request.requireDatacenter();
     List<Member> members = request.caller().readable(READABLE, agent.members(false));
     request.follow(
         filters.select(

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
-import org.consulkv.http.route.TokenWatch;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.local.LocalChangeNotifier.Subscription;
 import org.consulkv.node.local.LocalService;
@@ -14,6 +13,7 @@ import org.consulkv.node.local.LocalState;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.TokenWatch;
 import org.consulkv.state.catalog.Service;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +26,14 @@ final class BlockingServiceRead implements PendingResponse {
   private final ServiceJson serviceJson;
   private final String id;
   private final String knownHash;
-  private final TokenWatch token;
+  private @Nullable TokenWatch token;
   private @Nullable Subscription subscription;
   private @Nullable Future<?> timer;
   private boolean ended;
 
   BlockingServiceRead(ApiRequest request, LocalState state, ServiceJson serviceJson, String id) {
     this.request = request;
-    token = new TokenWatch(request, this::answerNow);
+
     this.state = state;
     this.serviceJson = serviceJson;
     this.id = id;
@@ -55,7 +55,7 @@ final class BlockingServiceRead implements PendingResponse {
     if (!ended) {
       request.exchange().setPending(this);
       timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-      token.start();
+      token = TokenWatch.start(request.envelope(), this::answerNow);
     }
   }
 
@@ -90,7 +90,9 @@ final class BlockingServiceRead implements PendingResponse {
 
   private void end() {
     ended = true;
-    token.cancel();
+    if (token != null) {
+      token.cancel();
+    }
     if (subscription != null) {
       subscription.close();
     }

@@ -41,6 +41,7 @@ public final class AuditedExchange implements Exchange, AuditTrail {
 
   private volatile List<String> resources = List.of();
   private volatile boolean denied;
+  private @Nullable CompletableFuture<Void> admitted;
 
   public AuditedExchange(Exchange delegate, ApiRequest request, AuditLog log) {
     this.delegate = delegate;
@@ -49,10 +50,15 @@ public final class AuditedExchange implements Exchange, AuditTrail {
     arrived = log.now();
   }
 
-  /// Records the start of the request.
-  ///
-  /// @return completes when the request may be executed, or fails with an [ApiException]
+  @Override
   public CompletableFuture<Void> start() {
+    if (admitted == null) {
+      admitted = admit();
+    }
+    return admitted;
+  }
+
+  private CompletableFuture<Void> admit() {
     CompletableFuture<Void> recorded = recordStart();
     return (request.isWrite() || log.includesReads()) && !AuditEvent.hasRoomFor(request.query())
         ? CompletableFuture.failedFuture(

@@ -27,6 +27,8 @@ import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.catalog.GatewayJson;
 import org.consulkv.server.discovery.catalog.InstanceJson;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
@@ -189,13 +191,19 @@ public final class CatalogRoutes {
       counters.count(name, tags);
     }
     reading.answer(request, reading.cached(request, options, read), read, INSTANCES);
-    if (!connect
-        && !request
-            .api()
-            .operations()
-            .read(request.caller(), new CatalogReads.Exists(name))
-            .value()) {
-      counters.countNotFound(name);
+    if (!connect) {
+      Envelope own = Envelope.of(request.caller(), request.exchange().loop());
+      // The answer itself reports a failure.
+      var _ =
+          request
+              .api()
+              .gateway()
+              .read(own, new CatalogReads.Exists(name), QueryOptions.STALE)
+              .thenAccept(exists -> {
+                if (!exists.value()) {
+                  counters.countNotFound(name);
+                }
+              });
     }
   }
 

@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -17,13 +16,11 @@ import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.
 public final class RegisterRoutes {
-  private final RequestRouting routing;
   private final String datacenter;
   private final Maintenance.Agents agents;
 
-  public RegisterRoutes(RequestRouting routing, String datacenter, Maintenance.Agents agents) {
+  public RegisterRoutes(String datacenter, Maintenance.Agents agents) {
     this.agents = agents;
-    this.routing = routing;
     this.datacenter = datacenter;
   }
 
@@ -93,7 +90,7 @@ public final class RegisterRoutes {
     RegisterBody<C> body = request.decode(reader);
     var change = new CatalogWrites.Change(body.command(), false);
     request.caller().audit().concerns(change::resources); // also if it is forwarded
-    routing.require(body.datacenter());
+    request.envelope().addressedTo(body.datacenter());
     request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }
 }

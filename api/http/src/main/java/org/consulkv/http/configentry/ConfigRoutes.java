@@ -8,7 +8,6 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -32,17 +31,15 @@ public final class ConfigRoutes {
   private static final ResponseFormat<List<ConfigEntry>> LIST = ResponseFormat.list(ENTRY);
 
   private final ReadHandler reading;
-  private final RequestRouting routing;
 
-  public ConfigRoutes(ReadHandler reading, RequestRouting routing) {
+  public ConfigRoutes(ReadHandler reading) {
     this.reading = reading;
-    this.routing = routing;
   }
 
   public void addTo(Routes routes) {
     routes
         .at("/v1/config")
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::put))
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::put)
         .describe("writeConfigEntry", "Write a configuration entry", ApiType.BOOL)
         .takes(Parameter.CAS)
         .documentsBody(ApiType.CONFIG_ENTRY);
@@ -57,7 +54,7 @@ public final class ConfigRoutes {
         .documentsPermission("service:read")
         .describeBelow(
             "/{name}", "readConfigEntry", "Read a configuration entry", ApiType.CONFIG_ENTRY)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(this::delete))
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, this::delete)
         .describeBelow(
             "/{name}",
             "deleteConfigEntry",
@@ -69,7 +66,7 @@ public final class ConfigRoutes {
   private void put(ApiRequest request) {
     Fields body = request.decode("Bad request: Request decoding failed: ", ConfigJson::read);
     OptionalLong expectedIndex = expectedIndex(request.query().first(Parameter.CAS));
-    routing.require(request);
+    request.requireDatacenter(); // is reported before an invalid entry
     request.run(
         new ConfigOperations.Put(ConfigEntries.parse(body), expectedIndex),
         written -> request.json(json -> json.writeBoolean(written)));

@@ -18,7 +18,7 @@ import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.JsonObject;
@@ -63,7 +63,7 @@ public final class AuthorizeRoutes {
             guarded(this::authorize))
         .describe("authorizeConnection", "Authorize a connection", ApiType.CONNECTION_DECISION)
         .documentsBody(ApiType.CONNECTION_REQUEST)
-        .answeredBy(Route.Scope.SERVER)
+        .answeredBy(Placement.HEALTHY_SERVER)
         .with(Route.Trait.CACHED_AND_REFRESHED);
   }
 
@@ -73,14 +73,11 @@ public final class AuthorizeRoutes {
     String type = request.query().value(Parameter.SOURCE_TYPE).orElse("consul");
     ConnectRequests.require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
     var check = new IntentionReads.Check(source, destination, byDefault(request));
-    authorizeEarly(request, check);
-    reading.afterBarrier(
+    reading.read(
         request,
         reading.options(request),
-        () -> {
-          boolean allowed = request.api().operations().read(request.caller(), check).value();
-          request.json(json -> ALLOWED.write(json, allowed));
-        });
+        check,
+        (allowed, _) -> request.json(json -> ALLOWED.write(json, allowed)));
   }
 
   private void authorize(ApiRequest request) {
@@ -90,22 +87,15 @@ public final class AuthorizeRoutes {
     }
     String source = service(field(request, "ClientCertURI"));
     var authorize = new IntentionReads.Authorize(source, target, byDefault(request));
-    authorizeEarly(request, authorize);
-    reading.afterBarrier(
+    reading.read(
         request,
         reading.alwaysCached(request, target),
-        options -> {
-          ConnectionDecision decision =
-              request.api().operations().read(request.caller(), authorize).value();
+        authorize,
+        (decision, options) -> {
           request.json(
               reading.cacheHeaders(request.reply(200), options),
               json -> ConnectionDecision.JSON.write(json, decision));
         });
-  }
-
-  /// Denies before the barrier, so that the request is repeated with a refreshed token.
-  private static void authorizeEarly(ApiRequest request, Read<?> read) {
-    var _ = request.api().operations().prepare(request.caller(), read);
   }
 
   /// Whether connections without an intention are allowed.

@@ -64,18 +64,19 @@ public final class CaRoutes {
         .documentsBody(ApiType.CA_CONFIGURATION);
   }
 
-  /// Runs the step when the authority exists, or forwards the request to the leader to create it.
+  /// Runs the step when the authority exists. The leader creates a missing one.
   void whenCreated(ApiRequest request, Runnable step) {
-    if (request
-        .api()
-        .operations()
-        .read(request.caller(), new CaOperations.Stored())
-        .value()
-        .isPresent()) {
-      step.run();
-    } else if (!request.api().routing().forwardsToLeader(request)) {
-      request.run(new CaOperations.GetOrCreate(authority.get()), _ -> step.run());
-    }
+    reading.read(
+        request,
+        ReadOptions.STALE,
+        new CaOperations.Stored(),
+        (stored, _) -> {
+          if (stored.isPresent()) {
+            step.run();
+          } else {
+            request.run(new CaOperations.GetOrCreate(authority.get()), _ -> step.run());
+          }
+        });
   }
 
   private void configuration(ApiRequest request) {

@@ -24,7 +24,7 @@ final class ConnectRequests {
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.
   static Route.Endpoint guarded(Route.Endpoint endpoint) {
     return request -> {
-      request.api().routing().require(request);
+      request.requireDatacenter();
       requireEnabled(request);
       endpoint.answer(request);
     };

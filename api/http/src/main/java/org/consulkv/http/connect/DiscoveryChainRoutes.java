@@ -11,6 +11,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.ConfigJson;
@@ -49,7 +50,7 @@ public final class DiscoveryChainRoutes {
             ApiType.DISCOVERY_CHAIN)
         .takes(Parameter.STALE, Parameter.CONSISTENT, Parameter.COMPILE_DC)
         .documentsBody(ApiType.CHAIN_OVERRIDES)
-        .answeredBy(Route.Scope.SERVER)
+        .answeredBy(Placement.HEALTHY_SERVER)
         .with(
             Route.Trait.ERRORS_CARRY_META,
             Route.Trait.REPORTS_CONSISTENCY,

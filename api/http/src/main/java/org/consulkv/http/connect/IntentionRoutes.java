@@ -15,7 +15,6 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -39,11 +38,9 @@ public final class IntentionRoutes {
       new NotFoundFormat<>(IntentionJson.INTENTION::write, IntentionWrites.NOT_FOUND);
 
   private final ReadHandler reading;
-  private final RequestRouting routing;
 
-  public IntentionRoutes(ReadHandler reading, RequestRouting routing) {
+  public IntentionRoutes(ReadHandler reading) {
     this.reading = reading;
-    this.routing = routing;
   }
 
   public void addTo(Routes routes) {
@@ -52,7 +49,7 @@ public final class IntentionRoutes {
         .onBlockingGet(Guard.FILTERED, guarded(this::list))
         .describe("listIntentions", "List the intentions", ApiType.INTENTION.list())
         .takes(Parameter.FILTER)
-        .on("POST", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::create)))
+        .on("POST", Guard.DECIDED_BY_ENDPOINT, guarded(this::create))
         .describe("createIntention", "Create an intention with an id", ApiType.CREATED)
         .documentsBody(ApiType.INTENTION)
         .with(Route.Trait.ERRORS_CARRY_META);
@@ -60,21 +57,21 @@ public final class IntentionRoutes {
         .at("/v1/connect/intentions/{id}")
         .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(this::getById))
         .describe("readIntentionById", "Read an intention by its id", ApiType.INTENTION)
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::update)))
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, guarded(this::update))
         .describe("updateIntentionById", "Replace an intention by its id", ApiType.CREATED)
         .documentsBody(ApiType.INTENTION)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::deleteById)))
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, guarded(this::deleteById))
         .describe("deleteIntentionById", "Delete an intention by its id", ApiType.BOOL);
     routes
         .at("/v1/connect/intentions/exact")
         .onBlockingGet(Guard.DECIDED_BY_ENDPOINT, guarded(this::get))
         .describe("readIntention", "Read an intention", ApiType.INTENTION)
         .takes(Parameter.SOURCE, Parameter.DESTINATION)
-        .on("PUT", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::put)))
+        .on("PUT", Guard.DECIDED_BY_ENDPOINT, guarded(this::put))
         .describe("writeIntention", "Write an intention", ApiType.BOOL)
         .takes(Parameter.SOURCE, Parameter.DESTINATION)
         .documentsBody(ApiType.INTENTION)
-        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, routing.inPrimary(guarded(this::delete)))
+        .on("DELETE", Guard.DECIDED_BY_ENDPOINT, guarded(this::delete))
         .describe("deleteIntention", "Delete an intention", ApiType.BOOL)
         .takes(Parameter.SOURCE, Parameter.DESTINATION);
     routes

@@ -17,13 +17,13 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
-import org.consulkv.http.route.TokenWatch;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.connect.Leaf;
 import org.consulkv.node.connect.LeafCache;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.TokenWatch;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.JsonMapping;
@@ -103,15 +103,13 @@ public final class LeafRoutes {
       request.exchange().setPending(this);
       Future<?> timer =
           request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-      TokenWatch token = new TokenWatch(request, this::answerNow);
-      if (isForChange()) {
-        token.start();
-      }
+      Optional<TokenWatch> token =
+          cached.map(_ -> TokenWatch.start(request.envelope(), this::answerNow));
       var _ =
           next.whenCompleteAsync(
               (leaf, failure) -> {
                 timer.cancel(false);
-                token.cancel();
+                token.ifPresent(TokenWatch::cancel);
                 if (failure == null) {
                   request.authorizeAgain(() -> send(leaf), request::fail);
                 } else if (!next.isCancelled()) {

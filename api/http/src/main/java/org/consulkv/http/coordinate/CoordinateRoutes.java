@@ -7,7 +7,6 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -42,16 +41,12 @@ public final class CoordinateRoutes {
       ResponseFormat.nonEmptyList(CoordinateJson.NODE::write);
 
   private final ReadHandler reading;
-  private final RequestRouting routing;
   private final Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters;
 
   /// @param datacenters the coordinates of the servers of all datacenters
   public CoordinateRoutes(
-      ReadHandler reading,
-      RequestRouting routing,
-      Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters) {
+      ReadHandler reading, Supplier<CompletableFuture<List<DatacenterCoordinates>>> datacenters) {
     this.reading = reading;
-    this.routing = routing;
     this.datacenters = datacenters;
   }
 
@@ -105,7 +100,7 @@ public final class CoordinateRoutes {
         new CoordinateOperations.Update(
             request.capabilities().coordinates(), body.coordinate(), false);
     request.caller().audit().concerns(update::resources); // also if it is forwarded
-    routing.require(body.datacenter());
+    request.envelope().addressedTo(body.datacenter());
     request.run(update, _ -> request.ok());
   }
 }

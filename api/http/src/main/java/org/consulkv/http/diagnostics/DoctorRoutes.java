@@ -5,7 +5,6 @@ import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 import java.util.List;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.diagnostics.Diagnostics;
@@ -18,6 +17,7 @@ import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Protection;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Replica;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 
@@ -111,7 +111,7 @@ public record DoctorRoutes(Diagnostics diagnostics) {
         .at("/v1/operator/vitals")
         .on("GET", Guard.OPERATOR_READ, this::servers)
         .describe("examineServers", "Examine each server, for consul doctor", ApiType.OBJECT.list())
-        .answeredBy(Route.Scope.AGENT);
+        .answeredBy(Placement.AGENT);
     routes
         .at("/v1/internal/faults")
         .on("GET", Guard.NONE, this::faults)
@@ -119,7 +119,7 @@ public record DoctorRoutes(Diagnostics diagnostics) {
             "listFaults",
             "Name the faults that keep the agent from checking tokens",
             ApiType.OBJECT)
-        .answeredBy(Route.Scope.AGENT);
+        .answeredBy(Placement.AGENT);
   }
 
   private void faults(ApiRequest request) {

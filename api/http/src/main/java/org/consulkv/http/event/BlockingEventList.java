@@ -4,8 +4,8 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.http.route.TokenWatch;
 import org.consulkv.node.event.UserEvents;
+import org.consulkv.server.engine.gateway.TokenWatch;
 import org.jspecify.annotations.Nullable;
 
 /// A blocking query of `/v1/event/list`, which waits for the next event.
@@ -17,14 +17,14 @@ final class BlockingEventList implements PendingResponse, Runnable {
   private final UserEvents events;
   private final String name;
   private final long index;
-  private final TokenWatch token;
+  private @Nullable TokenWatch token;
   private @Nullable Future<?> timer;
   private boolean ended;
 
   /// @param index the index that the client knows
   BlockingEventList(ApiRequest request, UserEvents events, String name, long index) {
     this.request = request;
-    token = new TokenWatch(request, this::answerNow);
+
     this.events = events;
     this.name = name;
     this.index = index;
@@ -34,7 +34,7 @@ final class BlockingEventList implements PendingResponse, Runnable {
     events.addListener(this);
     request.exchange().setPending(this);
     timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-    token.start();
+    token = TokenWatch.start(request.envelope(), this::answerNow);
     answerIfChanged(); // an event may have arrived in the meantime
   }
 
@@ -66,7 +66,9 @@ final class BlockingEventList implements PendingResponse, Runnable {
       return false;
     }
     ended = true;
-    token.cancel();
+    if (token != null) {
+      token.cancel();
+    }
     events.removeListener(this);
     if (timer != null) {
       timer.cancel(false);

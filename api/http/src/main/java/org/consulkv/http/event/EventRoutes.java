@@ -12,14 +12,13 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
-import org.consulkv.http.route.Route.Scope;
 import org.consulkv.http.route.Route.Trait;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
@@ -44,12 +43,10 @@ public final class EventRoutes {
 
   private final ReadHandler reading;
   private final UserEvents events;
-  private final RequestRouting routing;
 
-  public EventRoutes(ReadHandler reading, UserEvents events, RequestRouting routing) {
+  public EventRoutes(ReadHandler reading, UserEvents events) {
     this.reading = reading;
     this.events = events;
-    this.routing = routing;
   }
 
   public void addTo(Routes routes) {
@@ -60,14 +57,14 @@ public final class EventRoutes {
         .takes(Parameter.NODE, Parameter.SERVICE, Parameter.TAG_EVENT)
         .documentsBody(ApiType.BYTES)
         .with(Trait.UNKNOWN_TOKEN_IS_500)
-        .answeredBy(Scope.DATACENTER);
+        .answeredBy(Placement.DATACENTER);
     routes
         .at("/v1/event/list")
         .onBlockingGet(Guard.FILTERED, this::list)
         .describe(
             "listEvents", "List the last events that the agent received", ApiType.USER_EVENT.list())
         .takes(Parameter.NAME)
-        .answeredBy(Scope.DATACENTER);
+        .answeredBy(Placement.DATACENTER);
   }
 
   private void fire(ApiRequest request) {
@@ -75,7 +72,7 @@ public final class EventRoutes {
     if (name.isEmpty()) {
       throw ApiRequest.badRequest("Missing name");
     }
-    routing.require(request);
+    request.requireDatacenter();
     CompletableFuture<UserEvent> fired =
         events.fire(
             name,

@@ -46,7 +46,7 @@ public final class ReadYourWrites {
 
   /// A sick server does not wait: the leader answers its reads.
   private CompletableFuture<Boolean> startWaiting(long index) {
-    return applies.isEmpty() || server.orElseThrow().operations().needsOtherServer()
+    return applies.isEmpty() || server.orElseThrow().replica().needsOtherServer()
         ? CompletableFuture.completedFuture(false)
         : applies.get().await(index);
   }

@@ -20,7 +20,8 @@ import org.consulkv.node.router.Router.Destination;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.gateway.Forward;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to other agents and relays their responses.
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestForwarder implements Forwarder {
 
   private final Router router;
-  private final boolean server;
+  private final Optional<ReplicaStatus> replica;
   private final ForwardTimeouts timeouts;
   private final ReadYourWrites readYourWrites;
   private final StreamingForwarder streams;
@@ -47,7 +48,7 @@ public final class RequestForwarder implements Forwarder {
       CacheConfig cache,
       Executor mayBlock) {
     this.router = router;
-    this.server = server.isPresent();
+    replica = server.map(Server::replica);
     this.timeouts = timeouts;
     readYourWrites = new ReadYourWrites(server, router.timers());
     streams = new StreamingForwarder(router, readYourWrites, mayBlock);
@@ -55,31 +56,57 @@ public final class RequestForwarder implements Forwarder {
   }
 
   @Override
-  public boolean isServer() {
-    return server;
+  public Forward of(ApiRequest request) {
+    return new Forward() {
+      @Override
+      public boolean knows(String datacenter) {
+        return router.knows(datacenter);
+      }
+
+      @Override
+      public void toServer() {
+        toAnyServer(request, router.anyServer(), router::toServer);
+      }
+
+      @Override
+      public void toDatacenter(String datacenter) {
+        if (!refuseLoop(request)) {
+          toAnyServer(
+              request,
+              new Destination.Datacenter(datacenter),
+              call -> router.toDatacenter(datacenter, call));
+        }
+      }
+
+      @Override
+      public void toPrimary(String datacenter) {
+        request.redirectTo(datacenter);
+        toDatacenter(datacenter);
+      }
+
+      @Override
+      public void toLeader(Runnable here) {
+        sendToLeader(request, false, true, here);
+      }
+
+      @Override
+      public void readFromLeader(boolean waits, Runnable here) {
+        sendToLeader(request, true, waits, here);
+      }
+
+      @Override
+      public boolean retry(Runnable here) {
+        return request.exchange().returnForRetry()
+            || (!streams(request)
+                && router.hold(
+                    request.startNanos(),
+                    () -> request.exchange().loop().execute(() -> toLeader(here))));
+      }
+    };
   }
 
-  @Override
-  public boolean leads() {
-    return router.leads();
-  }
-
-  @Override
-  public boolean knows(String datacenter) {
-    return router.knows(datacenter);
-  }
-
-  @Override
-  public void toLeader(ApiRequest request) {
-    sendToLeader(request, false);
-  }
-
-  @Override
-  public void preferLeader(ApiRequest request) {
-    sendToLeader(request, true);
-  }
-
-  private void sendToLeader(ApiRequest request, boolean mayAnswerHere) {
+  /// @param isRead whether a healthy follower would answer the request itself
+  private void sendToLeader(ApiRequest request, boolean isRead, boolean waits, Runnable here) {
     if (request.exchange().returnForRetry() || refuseLoop(request)) {
       return;
     }
@@ -87,9 +114,10 @@ public final class RequestForwarder implements Forwarder {
       streams.send(request, new Destination.Leader(), request(request, true));
       return;
     }
-    RoutedCall routed = routedCall(request, true);
+    // A read may have been blocking on the previous leader for minutes.
+    RoutedCall routed = routedCall(request, true, isRead ? router.nanos() : request.startNanos());
     CompletableFuture<Optional<Bytes>> answer =
-        router.toLeader(mayAnswerHere ? routed.withoutWaiting() : routed);
+        router.toLeader(waits ? routed : routed.withoutWaiting());
     cancelOnDisconnect(request, answer);
     var _ =
         answer.whenComplete((found, failure) -> {
@@ -97,39 +125,16 @@ public final class RequestForwarder implements Forwarder {
             return; // the client has disconnected
           }
           if (failure == null && found.isPresent()) {
-            relayWhenApplied(request, new Destination.Leader(), found.get());
+            relayWhenApplied(request, isRead, found.get());
           } else if (failure != null && ApiErrors.asApi(failure).kind() != ErrorKind.NO_LEADER) {
             request.sendError(failure);
-          } else if (failure == null || mayAnswerHere) {
-            request.exchange().loop().execute(request::answerHere);
+          } else if (failure == null || !waits) {
+            request.exchange().loop().execute(here);
           } else {
-            OperationExecutor operations = request.api().operations();
-            request.sendError(
-                isLocalRead(request) && !operations.hasValidState()
-                    ? operations.refusal()
-                    : failure);
+            ReplicaStatus state = replica.orElseThrow();
+            request.sendError(isRead && !state.hasValidState() ? state.refusal() : failure);
           }
         });
-  }
-
-  /// Whether a healthy follower would answer the request itself.
-  private static boolean isLocalRead(ApiRequest request) {
-    return request.scope() == Route.Scope.SERVER;
-  }
-
-  @Override
-  public void toServer(ApiRequest request) {
-    toAnyServer(request, router.anyServer(), router::toServer);
-  }
-
-  @Override
-  public void toDatacenter(ApiRequest request, String datacenter) {
-    if (!refuseLoop(request)) {
-      toAnyServer(
-          request,
-          new Destination.Datacenter(datacenter),
-          routedCall -> router.toDatacenter(datacenter, routedCall));
-    }
   }
 
   private void toAnyServer(
@@ -143,7 +148,10 @@ public final class RequestForwarder implements Forwarder {
     Runnable uncached =
         () ->
             relayed(
-                request, sender.apply(routedCall(request, false)), relayFrom(destination), null);
+                request,
+                sender.apply(routedCall(request, false, request.startNanos())),
+                relayFrom(destination),
+                null);
     if (caching.handles(request) && !isForeignToken(request)) {
       relayed(request, caching.forward(request, sender), CachingForwarder::relay, uncached);
     } else {
@@ -154,15 +162,7 @@ public final class RequestForwarder implements Forwarder {
   /// Whether this server cannot confirm the token. It may be a local one of the other datacenter,
   /// so that one decides each time.
   private boolean isForeignToken(ApiRequest request) {
-    return server && request.api().access().hasExpired(request.effectiveToken());
-  }
-
-  @Override
-  public boolean retry(ApiRequest request) {
-    return server
-        && !streams(request)
-        && router.hold(
-            request.startNanos(), () -> request.exchange().loop().execute(() -> toLeader(request)));
+    return replica.isPresent() && request.api().access().hasExpired(request.effectiveToken());
   }
 
   /// Refuses a request that was forwarded too often: agents that disagree about the leader or a
@@ -179,7 +179,7 @@ public final class RequestForwarder implements Forwarder {
     return request.route().has(Route.Trait.STREAMS_BODY);
   }
 
-  private RoutedCall routedCall(ApiRequest request, boolean onlyLeader) {
+  private RoutedCall routedCall(ApiRequest request, boolean onlyLeader, long sinceNanos) {
     boolean read = request.methodName().equals("GET");
     boolean immediate = read && !request.query().has("index");
     return new RoutedCall(
@@ -187,8 +187,7 @@ public final class RequestForwarder implements Forwarder {
         ApiCalls.API.encodeRequest(request(request, onlyLeader)),
         read,
         read ? timeouts.of(request.query()) : timeouts.ofWrites(),
-        // A read may have been blocking on the previous leader for minutes.
-        onlyLeader && isLocalRead(request) ? router.nanos() : request.startNanos(),
+        sinceNanos,
         answer -> immediate || ForwardedResponse.decode(answer).status() >= 500);
   }
 
@@ -233,7 +232,7 @@ public final class RequestForwarder implements Forwarder {
   }
 
   /// Relays the response to a write once this server has applied it.
-  private void relayWhenApplied(ApiRequest request, Destination leader, Bytes answer) {
+  private void relayWhenApplied(ApiRequest request, boolean isRead, Bytes answer) {
     ForwardedResponse response;
     try {
       response = ForwardedResponse.decode(answer);
@@ -241,8 +240,13 @@ public final class RequestForwarder implements Forwarder {
       request.sendError(e);
       return;
     }
-    Runnable relay = () -> relay(request, response, (_, _) -> relayFrom(leader, request, response));
-    if (request.methodName().equals("GET") || isLocalRead(request)) {
+    Runnable relay =
+        () ->
+            relay(
+                request,
+                response,
+                (_, _) -> relayFrom(new Destination.Leader(), request, response));
+    if (request.methodName().equals("GET") || isRead) {
       relay.run();
     } else {
       var _ = readYourWrites.reached(response.applied()).thenRun(relay);

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -20,6 +19,7 @@ import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -76,7 +76,7 @@ public final class KeyringRoutes {
         .describe("removeGossipKey", "Remove a gossip key")
         .takes(Parameter.RELAY_FACTOR)
         .documentsBody(ApiType.GOSSIP_KEY)
-        .answeredBy(Route.Scope.SERVER);
+        .answeredBy(Placement.HEALTHY_SERVER);
   }
 
   private void list(ApiRequest request) {

@@ -45,7 +45,7 @@ record KvSyncRoutes(long maxValueBytes) {
     KvRoutes.refuseUnsupported(query, "ttl", "flags", "acquire", "release", "passing");
     KvRoutes.refuseBinding(query);
     OptionalLong cas = cas(query);
-    request.api().routing().require(request);
+
     request.respond(
         new KvSync(
             request.capabilities().syncs(),

@@ -24,6 +24,7 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.engine.operation.Placement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,11 +86,11 @@ public final class QueryParameters {
     boolean reads = method.name().equals("GET");
     boolean blocks = reads && route.has(Route.Trait.BLOCKING);
     return switch (parameter) {
-      case DC -> method.scope() != Route.Scope.AGENT;
+      case DC -> method.placement() != Placement.AGENT;
       case HASH -> blocks && route.has(Route.Trait.BLOCKS_ON_HASH);
       case INDEX -> blocks && !route.has(Route.Trait.BLOCKS_ON_HASH);
       case WAIT -> blocks;
-      case STALE, MAX_STALE, CONSISTENT -> blocks && method.scope() == Route.Scope.SERVER;
+      case STALE, MAX_STALE, CONSISTENT -> blocks && method.placement() == Placement.HEALTHY_SERVER;
       case LEADER -> route.has(Route.Trait.REPORTS_CONSISTENCY);
       case CACHED -> route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED);
       case PRETTY -> true;

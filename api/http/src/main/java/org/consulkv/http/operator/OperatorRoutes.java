@@ -22,6 +22,7 @@ import org.consulkv.server.cluster.autopilot.AutopilotOperations;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.state.Checksum;
@@ -42,7 +43,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             Guard.OPERATOR_READ,
-            afterBarrier(
+            query(
                 server -> new RaftOperations.Configuration(server.raft()), RaftConfiguration.JSON))
         .describe(
             "readRaftConfiguration",
@@ -71,13 +72,13 @@ public record OperatorRoutes(ReadHandler reading) {
             request -> request.respond(new RaftOperations.Checksums(), CHECKSUM.list()))
         .describe("listChecksums", "List the last checksums of a server's state", ApiType.ANY)
         .documentsPermission("operator:read")
-        .with(Route.Trait.DESCRIBES_SERVER);
+        .answeredBy(Placement.ANY_SERVER);
     routes
         .at("/v1/operator/autopilot/configuration")
         .on(
             "GET",
             Guard.of("operator:read", _ -> AutopilotOperations.READ),
-            afterBarrier(
+            query(
                 server -> new AutopilotOperations.Configuration(server.autopilotConfig()),
                 AutopilotJson.CONFIG))
         .describe(
@@ -95,8 +96,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on("GET", Guard.LEFT_TO_OPERATION, OperatorRoutes::health)
         .describe("readClusterHealth", "Read the health of the servers", ApiType.CLUSTER_HEALTH)
         .documentsStatus(429)
-        .documentsPermission("operator:read")
-        .answeredBy(Route.Scope.LEADER);
+        .documentsPermission("operator:read");
     routes
         .at("/v1/operator/autopilot/state")
         .on(
@@ -110,17 +110,18 @@ public record OperatorRoutes(ReadHandler reading) {
             "readAutopilotState",
             "Read the roles and health of the servers",
             ApiType.AUTOPILOT_STATE)
-        .documentsPermission("operator:read")
-        .answeredBy(Route.Scope.LEADER);
+        .documentsPermission("operator:read");
   }
 
-  private <R> Route.Endpoint afterBarrier(
-      Function<Capabilities, Action<R>> action, JsonType<R> type) {
+  private <R> Route.Endpoint query(Function<Capabilities, Action<R>> action, JsonType<R> type) {
     return request -> {
       var options = new ReadOptions(ReadOptions.of(request).consistency(), 0, Duration.ZERO);
-      request.api().routing().require(request);
-      reading.afterBarrier(
-          request, options, () -> request.respond(action.apply(request.capabilities()), type));
+
+      reading.run(
+          request,
+          options,
+          action.apply(request.capabilities()),
+          (result, _) -> request.json(json -> type.write(json, result)));
     };
   }
 

@@ -69,7 +69,7 @@ public final class UsageRoute {
       reading.answer(request, new Usage.Count(), local);
       return;
     }
-    request.api().routing().require(request);
+    request.requireDatacenter();
     long index = ReadOptions.of(request).index();
     request.follow(
         read(request, "index=" + index),

@@ -152,29 +152,30 @@ public final class QueryRoutes {
   private void get(ApiRequest request) {
     ReadOptions options = reading.options(request);
     var get = new QueryOperations.Get(request.restText());
-    request.api().routing().require(request);
-    reading.afterBarrier(
+
+    reading.read(
         request,
         options,
-        () ->
-            ifFound(
-                request,
-                request.api().operations().read(request.caller(), get).value(),
-                _ -> reading.answer(request, options, get, LIST)));
+        get,
+        (found, _) -> ifFound(request, found, _ -> reading.answer(request, options, get, LIST)));
   }
 
   private void explain(ApiRequest request) {
     ReadOptions options = reading.options(request);
     var explain =
         new QueryOperations.Explain(request.capabilities().queries(), name(request, EXPLAIN));
-    Consumer<PreparedQuery> answer =
-        query ->
-            request.json(
-                head(request, options),
-                json -> EXPLANATION.write(json, new Explanation(query, options)));
-    request.api().routing().require(request);
-    reading.afterBarrier(
-        request, options, () -> request.run(explain, found -> ifFound(request, found, answer)));
+    reading.run(
+        request,
+        options,
+        explain,
+        (found, answered) ->
+            ifFound(
+                request,
+                found,
+                query ->
+                    request.json(
+                        head(request, answered),
+                        json -> EXPLANATION.write(json, new Explanation(query, answered)))));
   }
 
   /// A missing query has a response without the headers of a read, and at once.
@@ -217,11 +218,12 @@ public final class QueryRoutes {
     var execute =
         new QueryOperations.Execute(
             request.capabilities().queries(), name(request, EXECUTE), executeOptions);
-    request.api().routing().require(request);
-    reading.afterBarrier(
+
+    reading.run(
         request,
         reading.cached(request, options, execute),
-        effective -> request.run(execute, found -> answerExecuted(request, effective, found)));
+        execute,
+        (found, answered) -> answerExecuted(request, answered, found));
   }
 
   private void answerExecuted(

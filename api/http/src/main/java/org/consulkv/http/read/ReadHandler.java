@@ -2,84 +2,68 @@ package org.consulkv.http.read;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
-import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.RandomSource;
-import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
-import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Consistency;
-import org.consulkv.server.engine.log.ReadBarrier;
-import org.consulkv.server.engine.operation.PreparedRead;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
-/// Answers reads: immediately, or as blocking queries. Handles consistency, access control, caching
-/// and headers for all endpoints.
+/// Translates the options of reads for the gateway, and their results into responses.
 ///
 /// Threading: thread-safe; each read belongs to its connection's event loop.
 public final class ReadHandler {
   /// Largest memory of a compiled filter per character of its text.
   private static final int COMPILED_BYTES = 16;
 
-  private final Supplier<ReadBarrier.Contact> contact;
-  private final RequestRouting routing;
+  private final Supplier<ReplicaStatus.Contact> contact;
   private final WaitTimes times;
   private final Counter queries;
   private final ResponseCache responseCache = new ResponseCache(HeapShare.ANSWERS.bytes());
   private final CachedReadHistory cachedReads =
       new CachedReadHistory(HeapShare.QUESTIONS_ASKED.bytes());
 
-  /// Whether a leader has confirmed once that the state was up to date.
-  private volatile boolean wasCurrent;
-
   /// @param contact reports when this agent last heard from the leader
   public ReadHandler(
-      Supplier<ReadBarrier.Contact> contact,
-      RequestRouting routing,
+      Supplier<ReplicaStatus.Contact> contact,
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,
       Counter queries) {
 
     this.contact = contact;
-    this.routing = routing;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
   }
 
-  /// Reads the options of a request. If a stale read is allowed but this server is further behind
-  /// than `max_stale`, the leader is asked instead. Reads about services may be stale by default,
-  /// up to `discovery_max_stale`.
+  /// Reads the options of a request. Reads about services may be stale by default, up to
+  /// `discovery_max_stale`.
   ///
   /// @throws org.consulkv.server.engine.error.ApiException if a parameter is malformed, or two
   ///   contradict each other
   public ReadOptions options(ApiRequest request) {
     ReadOptions requested = ReadOptions.of(request);
-    Duration maxStale = requested.maxStale().orElse(null);
-    if (maxStale == null && requested.consistency() == Consistency.DEFAULT) {
-      maxStale = maxStaleByDefault(request);
-    }
-    if (maxStale == null) {
-      return requested;
-    }
-    boolean tooOld = contact.get().last().compareTo(maxStale) > 0;
-    return requested.with(tooOld ? Consistency.DEFAULT : Consistency.STALE);
+    Duration maxStale =
+        requested.consistency() == Consistency.DEFAULT ? maxStaleByDefault(request) : null;
+    return maxStale == null ? requested : requested.staleForAtMost(maxStale);
   }
 
   private static @Nullable Duration maxStaleByDefault(ApiRequest request) {
@@ -106,22 +90,52 @@ public final class ReadHandler {
   /// @param format a constant or a record, so that equal requests share their response
   public <T> void answer(
       ApiRequest request, ReadOptions options, Read<T> read, ResponseFormat<T> format) {
+    answer(request, options, query(request, options), read, format);
+  }
+
+  /// As [#answer(ApiRequest, ReadOptions, Read, ResponseFormat)], with changed options for the
+  /// gateway.
+  public <T> void answer(
+      ApiRequest request,
+      ReadOptions options,
+      QueryOptions query,
+      Read<T> read,
+      ResponseFormat<T> format) {
     var encoder = new Formatter<>(format, request.pretty(), !selectsByContent(request));
-    routing.require(request);
-    Supplier<PreparedRead<ReadResult<T>>> prepare =
-        () -> request.api().operations().prepare(request.caller(), read, encoder);
-    Caller first = request.caller();
-    PreparedRead<ReadResult<T>> prepared = prepare.get();
+    Reader<ReadResult<T>> reader =
+        query.blocks()
+            ? new BlockedRead<>(this, request, options)
+            : new ImmediateRead<>(request, options);
     queries.add(1);
-    afterBarrier(
-        request,
-        options,
-        effective ->
-            evaluate(
-                request,
-                effective,
-                request.caller().hasSamePermissionsAs(first) ? prepared : prepare.get(),
-                prepare));
+    request.api().gateway().read(request.envelope(), read, query, encoder, reader);
+  }
+
+  /// The options for the gateway, with the wait of a blocking query.
+  public QueryOptions query(ApiRequest request, ReadOptions options) {
+    QueryOptions query = options.query(queryBytes(request));
+    return options.blocks()
+        ? query.blocking(options.index(), Duration.ofNanos(waitNanos(options.maxWait())))
+        : query;
+  }
+
+  /// Runs a read without blocking, for an endpoint that builds its response itself.
+  ///
+  /// @param then gets the result, and the options as the headers must report them
+  public <T> void read(
+      ApiRequest request, ReadOptions options, Read<T> read, BiConsumer<T, ReadOptions> then) {
+    Envelope envelope = request.envelope();
+    request.follow(
+        request.api().gateway().read(envelope, read, options.query(queryBytes(request))),
+        found -> then.accept(found.value(), options.answered(envelope.freshness())));
+  }
+
+  /// As [#read], for an action that is a query.
+  public <R> void run(
+      ApiRequest request, ReadOptions options, Action<R> action, BiConsumer<R, ReadOptions> then) {
+    Envelope envelope = request.envelope();
+    request.follow(
+        request.api().gateway().execute(envelope, action, options.query(0)),
+        result -> then.accept(result, options.answered(envelope.freshness())));
   }
 
   /// These parameters are applied before the permissions.
@@ -142,26 +156,24 @@ public final class ReadHandler {
   /// that exists can wait for changes, and its deletion ends the wait, whatever the index.
   public <T> void answerOwnToken(
       ApiRequest request, Read<Optional<T>> token, ResponseFormat<Optional<T>> format) {
-    routing.require(request);
+
     ReadOptions options = options(request);
-    PreparedRead<ReadResult<Optional<T>>> read =
-        request
-            .api()
-            .operations()
-            .prepare(request.caller(), token, new Formatter<>(format, request.pretty(), false));
-    afterBarrier(
+    if (!options.blocks()) {
+      answer(request, options, token, format);
+      return;
+    }
+    read(
         request,
         options,
-        () -> {
-          Indexed<ReadResult<Optional<T>>> now = read.pin().evaluate(Place.OWN_THREAD);
-          if (options.blocks() && now.value().value().isPresent()) {
-            queries.add(1);
-            var parked = new BlockedRead<Optional<T>>(this, request, options);
-            parked.ask(read, times.nanos(options.maxWait()));
-            parked.watchPermissions(request, () -> read);
-          } else {
-            send(request, request.route(), options, now);
-          }
+        token,
+        (found, _) -> {
+          request.envelope().ignoringToken(found.isEmpty());
+          answer(
+              request,
+              options,
+              found.isEmpty() ? options.query(0) : query(request, options),
+              token,
+              format);
         });
   }
 
@@ -187,142 +199,68 @@ public final class ReadHandler {
     return times.nanos(maxWait);
   }
 
-  /// Runs the step when the state is as recent as the client requires, which may be immediately.
-  public void afterBarrier(ApiRequest request, ReadOptions options, Runnable step) {
-    afterBarrier(request, options, _ -> step.run());
-  }
-
-  /// Runs the step when the state is as recent as the client requires. If there is no leader and
-  /// the client accepts cached responses, the step runs with options that say so.
-  public void afterBarrier(ApiRequest request, ReadOptions options, Consumer<ReadOptions> step) {
-    if (allowsMissingLeader(options) && !contact.get().knownLeader()) {
-      step.accept(options.withoutLeader());
-      return;
-    }
-    CompletableFuture<Void> barrier = request.api().operations().barrier(options.consistency());
-    if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
-      current(options, step);
-      return;
-    }
-    request.follow(
-        barrier.handle((_, failure) -> Optional.ofNullable(failure)),
-        failure -> {
-          if (failure.isEmpty()) {
-            request.authorize(); // tokens and policies may have changed in the meantime
-            current(options, step);
-          } else if (allowsMissingLeader(options) && isLeaderMissing(failure.get())) {
-            step.accept(options.withoutLeader());
-          } else {
-            request.fail(failure.get());
-          }
-        });
-  }
-
-  private void current(ReadOptions options, Consumer<ReadOptions> step) {
-    if (!wasCurrent && options.consistency() != Consistency.STALE) {
-      wasCurrent = true;
-    }
-    step.accept(options);
-  }
-
-  private static boolean isLeaderMissing(Throwable failure) {
-    return ApiErrors.asApi(failure).kind() == ErrorKind.NO_LEADER
-        && !UnusableStateException.caused(failure);
-  }
-
-  /// Whether the current state may be returned without a leader. A server that was never up to date
-  /// may have an empty state.
-  private boolean allowsMissingLeader(ReadOptions options) {
-    return wasCurrent
-        && !options.maxLeaderless().isNegative()
-        && options.maxLeaderless().compareTo(contact.get().last()) >= 0;
-  }
-
-  /// @param again prepares the read for the caller's current permissions
-  private <T> void evaluate(
-      ApiRequest request,
-      ReadOptions options,
-      PreparedRead<ReadResult<T>> read,
-      Supplier<PreparedRead<ReadResult<T>>> again) {
-    if (options.blocks()) {
-      var parked = new BlockedRead<T>(this, request, options);
-      parked.ask(read, times.nanos(options.maxWait()));
-      if (request.isAuthenticated()) {
-        parked.watchPermissions(request, again);
-      }
-      return;
-    }
-    Indexed<ReadResult<T>> result;
-    try {
-      result = evaluate(request, read, read.pin(), Place.EVENT_LOOP);
-    } catch (RowMeter.Exceeded isLong) {
-      Caller caller = request.caller();
-      var pending =
-          new LongRead<T>(
-              request,
-              found -> sendIfStillPermitted(request, options, caller, found),
-              request::fail);
-      evaluateLater(request, read, read::pin, pending);
-      request.exchange().setPending(pending);
-      return;
-    }
-    send(request, request.route(), options, result);
-  }
-
-  /// The result is from a later state than the permissions that it was filtered with.
-  private <T> void sendIfStillPermitted(
-      ApiRequest request, ReadOptions options, Caller caller, Indexed<ReadResult<T>> result) {
-    request.authorize();
-    if (request.caller().hasSamePermissionsAs(caller)) {
-      send(request, request.route(), options, result);
-    } else {
-      request.answerHere();
-    }
-  }
-
-  /// Evaluates a read on another thread, unless its client has disconnected by then.
+  /// Sends the result of a read that does not block.
   ///
-  /// @throws ApiException if too many are waiting for that
-  <T> void evaluateLater(
-      ApiRequest request,
-      PreparedRead<ReadResult<T>> read,
-      Supplier<PreparedRead.Pinned<ReadResult<T>>> state,
-      LongRead<T> pending) {
-    request
-        .api()
-        .operations()
-        .evaluateLater(
-            queryBytes(request),
-            () -> pending.run(() -> evaluate(request, read, state.get(), Place.OWN_THREAD)));
-  }
+  /// Threading: the request's event loop.
+  private final class ImmediateRead<T> implements Reader<ReadResult<T>> {
+    private final ApiRequest request;
+    private final ReadOptions options;
 
-  <T> Indexed<ReadResult<T>> evaluate(
-      ApiRequest request,
-      PreparedRead<ReadResult<T>> read,
-      PreparedRead.Pinned<ReadResult<T>> state,
-      Place place) {
-    Object version = state.version();
-    return version == null
-        ? state.evaluate(place)
-        : responseCache.get(
-            read,
-            queryBytes(request),
-            version,
-            request.exchange().allocator(),
-            () -> state.evaluate(place));
-  }
+    ImmediateRead(ApiRequest request, ReadOptions options) {
+      this.request = request;
+      this.options = options;
+    }
 
-  private <T> void send(
-      ApiRequest request, Route route, ReadOptions options, Indexed<ReadResult<T>> result) {
-    ReadResult<T> found = result.value();
-    Response reply =
-        head(
-            request.reply(found.status()),
-            route,
-            options,
-            result,
-            found.isFiltered() && request.hasToken());
-    request.send(found.addTo(reply, request.exchange().allocator()));
+    @Override
+    public void answer(Indexed<ReadResult<T>> result, Freshness freshness) {
+      try {
+        ReadResult<T> found = result.value();
+        Response reply =
+            head(
+                request.reply(found.status()),
+                request.route(),
+                options.answered(freshness),
+                result,
+                found.isFiltered() && request.hasToken());
+        request.send(found.addTo(reply, request.exchange().allocator()));
+      } catch (RuntimeException failure) {
+        fail(failure);
+      }
+    }
+
+    @Override
+    public void fail(RuntimeException failure) {
+      request.fail(failure);
+    }
+
+    @Override
+    public Indexed<ReadResult<T>> cached(
+        Object query, Object version, Supplier<Indexed<ReadResult<T>>> evaluation) {
+      return responseCache.get(
+          query, queryBytes(request), version, request.exchange().allocator(), evaluation);
+    }
+
+    @Override
+    public void waiting(ParkedQuery wait) {
+      request
+          .exchange()
+          .setPending(
+              new PendingResponse() {
+                @Override
+                public boolean isForChange() {
+                  return false;
+                }
+
+                @Override
+                public void onClientDisconnected() {
+                  wait.cancel();
+                }
+
+                /// The response follows by itself.
+                @Override
+                public void answerNow() {}
+              });
+    }
   }
 
   /// Adds the headers of a read's response.
@@ -373,7 +311,7 @@ public final class ReadHandler {
     if (options.consistency() != Consistency.STALE) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }
-    ReadBarrier.Contact leader = contact.get();
+    ReplicaStatus.Contact leader = contact.get();
     if (leader.isCurrent()) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }

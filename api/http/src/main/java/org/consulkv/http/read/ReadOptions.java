@@ -9,6 +9,8 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.format.text.GoNumberParser;
 
 /// How a client wants a read to be answered: consistency, blocking and caching.
@@ -28,12 +30,13 @@ public record ReadOptions(
     boolean streams,
     CacheStatus cached,
     Duration maxLeaderless) {
-  private static final Duration NEVER = Duration.ofNanos(-1);
 
   public static final ReadOptions PLAIN = new ReadOptions(Consistency.DEFAULT, 0, Duration.ZERO);
 
+  public static final ReadOptions STALE = new ReadOptions(Consistency.STALE, 0, Duration.ZERO);
+
   public ReadOptions(Consistency consistency, long index, Duration maxWait) {
-    this(consistency, Optional.empty(), index, maxWait, false, CacheStatus.NO, NEVER);
+    this(consistency, Optional.empty(), index, maxWait, false, CacheStatus.NO, QueryOptions.NEVER);
   }
 
   /// Reads the parameters and headers of a request.
@@ -57,7 +60,8 @@ public record ReadOptions(
     long index = index(query.first("index"));
     Optional<Duration> maxStale = maxStale(query.first("max_stale"));
     Consistency consistency = consistency(query, maxStale.isPresent());
-    return new ReadOptions(consistency, maxStale, index, maxWait, false, CacheStatus.NO, NEVER);
+    return new ReadOptions(
+        consistency, maxStale, index, maxWait, false, CacheStatus.NO, QueryOptions.NEVER);
   }
 
   private static long index(String text) {
@@ -112,8 +116,9 @@ public record ReadOptions(
     return new ReadOptions(consistency, maxStale, index, maxWait, true, cached, maxLeaderless);
   }
 
-  ReadOptions with(Consistency other) {
-    return new ReadOptions(other, maxStale, index, maxWait, streams, cached, maxLeaderless);
+  ReadOptions staleForAtMost(Duration age) {
+    return new ReadOptions(
+        Consistency.STALE, Optional.of(age), index, maxWait, streams, cached, maxLeaderless);
   }
 
   ReadOptions with(CacheStatus status) {
@@ -125,10 +130,25 @@ public record ReadOptions(
     return new ReadOptions(consistency, maxStale, index, maxWait, streams, cached, limit);
   }
 
-  /// The same, for returning the current state because there is no leader.
-  ReadOptions withoutLeader() {
-    return new ReadOptions(
-        Consistency.STALE, maxStale, index, maxWait, streams, CacheStatus.HIT, maxLeaderless);
+  /// The options as the headers of a response report them.
+  ReadOptions answered(Freshness freshness) {
+    return switch (freshness) {
+      case STALE -> this;
+      case CURRENT ->
+          consistency != Consistency.STALE
+              ? this
+              : new ReadOptions(
+                  Consistency.DEFAULT, maxStale, index, maxWait, streams, cached, maxLeaderless);
+      case LEADERLESS ->
+          new ReadOptions(
+              Consistency.STALE, maxStale, index, maxWait, streams, CacheStatus.HIT, maxLeaderless);
+    };
+  }
+
+  /// The options for the gateway, without a wait.
+  public QueryOptions query(long queryBytes) {
+    return new QueryOptions(
+        consistency, maxStale.orElse(QueryOptions.ANY_AGE), 0, maxLeaderless, 0, 0, queryBytes);
   }
 
   /// Whether the client sent `?cached`.

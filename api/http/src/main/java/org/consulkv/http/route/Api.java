@@ -11,7 +11,7 @@ import org.consulkv.node.acl.Authenticator;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.security.acl.AclResolver;
 
 /// The parts of an agent that all requests use.
@@ -19,23 +19,25 @@ import org.consulkv.server.security.acl.AclResolver;
 /// Threading: immutable, so thread-safe.
 public final class Api {
   private final ApiConfig config;
-  private final RequestRouting routing;
+  private final Gateway gateway;
+  private final Forwarder forwarder;
   private final Authenticator access;
-  private final Optional<OperationExecutor> operations;
+
   private final Optional<Capabilities> capabilities;
   private final byte[] commonHeaders;
 
-  /// @param operations empty on a client agent, as are the capabilities
+  /// @param capabilities empty on a client agent
   public Api(
       ApiConfig config,
-      RequestRouting routing,
+      Gateway gateway,
+      Forwarder forwarder,
       Authenticator access,
-      Optional<OperationExecutor> operations,
       Optional<Capabilities> capabilities) {
     this.config = config;
-    this.routing = routing;
+    this.gateway = gateway;
+    this.forwarder = forwarder;
     this.access = access;
-    this.operations = operations;
+
     this.capabilities = capabilities;
     String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
     commonHeaders = policy.getBytes(ISO_8859_1);
@@ -45,17 +47,16 @@ public final class Api {
     return config;
   }
 
-  public RequestRouting routing() {
-    return routing;
+  public Gateway gateway() {
+    return gateway;
+  }
+
+  Forwarder forwarder() {
+    return forwarder;
   }
 
   public Authenticator access() {
     return access;
-  }
-
-  /// The executor of this server. Client agents forward the requests that need it.
-  public OperationExecutor operations() {
-    return operations.orElseThrow(() -> new IllegalStateException("a client agent has no state"));
   }
 
   Capabilities capabilities() {

@@ -3,9 +3,9 @@ package org.consulkv.http.route;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
@@ -20,9 +20,12 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.Admission;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Caller;
-import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonType;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// that send the response.
 ///
 /// Threading: the connection's event loop, except the methods that send.
-public final class ApiRequest {
+public final class ApiRequest implements Admission {
 
   private final Api api;
   private final Route route;
@@ -48,8 +51,10 @@ public final class ApiRequest {
   private long startNanos;
   private List<String> ignoredParameters = List.of();
 
-  /// Null until the request is authenticated.
-  private @Nullable Caller caller;
+  /// Null until the request is passed to the gateway.
+  private @Nullable Envelope envelope;
+
+  private boolean usesToken;
 
   /// The client's request if this call is one of the reads that its stream consists of.
   private @Nullable ApiRequest streamRequest;
@@ -112,84 +117,93 @@ public final class ApiRequest {
     read.begin(receiver);
     try {
       read.query = QueryString.of(readTarget);
-      if (!api.routing().forwards(read)) {
-        read.answerHere();
-      }
-    } catch (QueryString.Malformed | RuntimeException e) {
+      api.gateway().admit(read.enclose(true), placement(), read);
+    } catch (QueryString.Malformed e) {
       read.sendError(e);
     }
   }
 
-  /// Answers the request on this agent, without forwarding it.
-  public void answerHere() {
-    attempt(request -> request.required().endpoint().answer(request), ApiRequest::fail, true);
+  /// Passes the request to the gateway, which forwards it or calls its endpoint.
+  public void serve() {
+    api.gateway().admit(limited(enclose(true)), placement(), this);
+  }
+
+  /// Passes the request to the gateway, for a step that needs no token and must run on this agent.
+  ///
+  /// @param counts whether the limit of requests applies
+  public void serveHere(boolean counts, Runnable step) {
+    api.gateway()
+        .admit(
+            counts ? limited(enclose(false)) : enclose(false),
+            Placement.AGENT,
+            Admission.of(step, this::fail));
   }
 
   /// Checks the permissions again, for responses that are sent later or stay open.
   ///
   /// @param permitted runs if the request is still permitted
   /// @param denied receives the error otherwise
-  public void authorizeAgain(Runnable permitted, Consumer<ApiException> denied) {
-    attempt(_ -> permitted.run(), (_, reason) -> denied.accept(reason), true);
+  public void authorizeAgain(Runnable permitted, Consumer<Throwable> denied) {
+    api.gateway().admit(enclose(true), Placement.AGENT, Admission.of(permitted, denied));
   }
 
-  /// @param mayRefresh whether to ask the leader or a server about the token if what is known here
-  ///   does not permit the request
-  private void attempt(
-      Consumer<ApiRequest> action,
-      BiConsumer<ApiRequest, ApiException> denied,
-      boolean mayRefresh) {
-    try {
-      authorize();
-      action.accept(this);
-    } catch (RequestRouting.RemoteDatacenterException e) {
-      api.routing().forwardTo(this, e);
-    } catch (ApiException e) {
-
-      Optional<CompletableFuture<Void>> refreshed =
-          mayRefresh && api.access().isEnabled() && api.routing().needsTokenRefresh(this, e)
-              ? api.access().refresh(effectiveToken())
-              : Optional.empty();
-      if (refreshed.isEmpty()) {
-        if (PermissionDeniedException.isDenial(e)) {
-          audit().denied();
-        }
-        denied.accept(this, e);
-      } else {
-        audit().retried();
-        follow(refreshed.get().handle((_, _) -> true), _ -> attempt(action, denied, false));
-      }
-    }
+  private Envelope enclose(boolean guarded) {
+    boolean isEnabled = api.access().isEnabled();
+    usesToken = guarded && isEnabled && guard().kind() != Guard.Kind.OPEN;
+    Envelope made =
+        Envelope.of(effectiveToken(), CallerId.ofAddress(clientIp()), exchange().loop())
+            .auditedBy(audit())
+            .forwardedBy(api.forwarder().of(this))
+            .addressedTo(datacenter())
+            .ignoringToken(isEnabled && !usesToken);
+    envelope = usesToken ? made.guardedBy(caller -> guard().check(this, caller)) : made;
+    return made;
   }
 
-  /// Authenticates the caller with the latest state, and applies the route's [Guard].
-  ///
-  /// @throws ApiException if the token does not exist or does not permit the request
-  public void authorize() {
-    Guard guard = guard();
-    if (!api.access().isEnabled()) {
-      caller = Caller.unrestricted(audit()).from(CallerId.ofAddress(clientIp()));
-    } else if (guard.kind() == Guard.Kind.OPEN) {
-      caller = Caller.unauthenticated(audit()).from(CallerId.ofAddress(clientIp()));
-    } else {
-      caller =
-          api.access().authenticate(effectiveToken(), audit()).from(CallerId.ofAddress(clientIp()));
-      RequestBudget.authorize(this, caller);
-      caller.require(guard.permission().apply(this));
-    }
+  /// Requests that operators need to inspect and repair an overloaded cluster are exempt.
+  private Envelope limited(Envelope made) {
+    String name = route.path();
+    return placement() == Placement.AGENT
+            || name.startsWith("/v1/status/")
+            || name.startsWith("/v1/operator/")
+        ? made
+        : made.limitedAs(name, isWrite() && placement() != Placement.HEALTHY_SERVER);
   }
 
-  /// The caller as of the last [#authorize].
+  @Override
+  public void admitted() {
+    required().endpoint().answer(this);
+  }
+
+  public Envelope envelope() {
+    return Objects.requireNonNull(envelope, "the request has not reached the gateway");
+  }
+
+  /// The datacenter that the parameters name; empty if there is none.
+  String datacenter() {
+    String dc = query.isEmpty() ? "" : query.first("dc");
+    return dc.isEmpty() && !query.isEmpty() ? query.first("datacenter") : dc;
+  }
+
+  /// For endpoints without an operation, which would refuse an unknown datacenter.
+  public void requireDatacenter() {
+    api.gateway().requireDatacenter(envelope());
+  }
+
+  /// Addresses the request to another datacenter. The first `dc` parameter takes precedence.
+  public void redirectTo(String datacenter) {
+    String[] parts = target.split("\\?", 2);
+    target = parts[0] + "?dc=" + datacenter + (parts.length < 2 ? "" : "&" + parts[1]);
+  }
+
+  /// The caller as of the last authentication.
   public Caller caller() {
-    if (caller == null) {
-      throw new IllegalStateException("the request is not authenticated yet");
-    }
-    return caller;
+    return Objects.requireNonNull(envelope().caller(), "the request is not authenticated yet");
   }
 
   /// Whether [#caller] has the permissions of a token, which may change.
   public boolean isAuthenticated() {
-    return caller != null && api.access().isEnabled() && guard().kind() != Guard.Kind.OPEN;
+    return usesToken && envelope().caller() != null;
   }
 
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
@@ -199,17 +213,15 @@ public final class ApiRequest {
 
   /// The objects that the constructors of this server's operations need.
   public Capabilities capabilities() {
-    api.routing().require(this);
     return api.capabilities();
   }
 
-  /// Runs an operation on this server, and passes its result to `then` on the event loop.
+  /// Runs an action, and passes its result to `then` on the event loop.
   public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
-    api.routing().require(this);
-    follow(api.operations().run(caller(), action), then);
+    follow(api.gateway().execute(envelope(), action), then);
   }
 
-  /// Runs an operation on this server, and responds with its result.
+  /// Runs an action, and responds with its result.
   public <R> void respond(Action<R> action, JsonType<R> type) {
     run(action, result -> json(json -> type.write(json, result)));
   }
@@ -230,9 +242,9 @@ public final class ApiRequest {
     return path.text();
   }
 
-  /// Which agent may answer this method.
-  public Route.Scope scope() {
-    return required().scope();
+  /// Where the request is sent before it is parsed.
+  public Placement placement() {
+    return required().placement();
   }
 
   public static ApiException badRequest(String message) {
@@ -273,19 +285,6 @@ public final class ApiRequest {
   /// Path and query as the client sent them.
   public String target() {
     return target;
-  }
-
-  /// Addresses the request to another datacenter. The first `dc` parameter takes precedence.
-  void redirectTo(String datacenter) {
-    int question = target.indexOf('?');
-    target =
-        question < 0
-            ? target + "?dc=" + datacenter
-            : target.substring(0, question)
-                + "?dc="
-                + datacenter
-                + "&"
-                + target.substring(question + 1);
   }
 
   /// The agent and client that the request came from, if another agent forwarded it.
@@ -461,13 +460,11 @@ public final class ApiRequest {
     send(reply(200));
   }
 
-  /// Sends an error response. If there is no leader, the request is retried first, until
-  /// `rpc_hold_timeout`.
+  /// Sends an error response. If there is no leader, a request of another agent is returned to it.
+  @Override
   public void fail(Throwable problem) {
-    ApiException error = ApiErrors.asApi(problem);
-    boolean leaderless = method != null && error.kind() == ErrorKind.NO_LEADER;
-    if (!leaderless || !(exchange().returnForRetry() || api.routing().scheduleRetry(this, error))) {
-      sendError(error);
+    if (!LogErrors.isNoLeader(problem) || !exchange().returnForRetry()) {
+      sendError(problem);
     }
   }
 

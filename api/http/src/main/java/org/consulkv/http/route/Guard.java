@@ -2,6 +2,7 @@ package org.consulkv.http.route;
 
 import java.util.function.Function;
 import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 
@@ -56,6 +57,12 @@ public record Guard(Kind kind, String needs, Function<ApiRequest, Permission> pe
     return of(
         resource.word() + ":" + access.word(),
         request -> Permission.of(resource, access, name.apply(request)));
+  }
+
+  /// @throws org.consulkv.server.engine.error.ApiException if the caller may not make the request
+  void check(ApiRequest request, Caller caller) {
+    RequestBudget.authorize(request, caller);
+    caller.require(permission.apply(request));
   }
 
   private static Guard ofOwnNode(Resource resource, Access access) {

@@ -6,6 +6,7 @@ import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
@@ -43,7 +44,7 @@ public final class RequestBudget {
     String secret = request.effectiveToken();
     if (!access.isEnabled()
         || guard.kind() == Guard.Kind.OPEN
-        || (!secret.isEmpty() && request.api().routing().leavesDatacenter(request))
+        || (!secret.isEmpty() && leavesDatacenter(request))
         || isKnownToHavePermission(access, secret)) {
       return GRANTED;
     }
@@ -88,6 +89,12 @@ public final class RequestBudget {
     return hasAnyPermission(request)
         .thenApply(any -> any && access.authenticate(secret, AuditTrail.NONE).has(needed))
         .exceptionally(_ -> false); // the agent that executes the request reports the error
+  }
+
+  private static boolean leavesDatacenter(ApiRequest request) {
+    Api api = request.api();
+    return request.placement() != Placement.AGENT
+        && api.gateway().leavesDatacenter(request.datacenter(), api.forwarder().of(request));
   }
 
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {

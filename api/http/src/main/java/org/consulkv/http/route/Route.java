@@ -11,6 +11,7 @@ import org.consulkv.http.schema.Schema;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.server.engine.operation.Placement;
 import org.jspecify.annotations.Nullable;
 
 /// One path of the API: its methods, which agent may answer each, and the permission that it needs.
@@ -37,25 +38,12 @@ public final class Route {
     OPTIONS_RETURNS_JSON,
     /// The request body of a PUT and the response body of a GET are streamed.
     STREAMS_BODY,
-    /// The response is about the server that answers, so a sick one does not ask the leader.
-    DESCRIBES_SERVER,
+
     /// With `?cached`, client agents cache responses and keep them up to date with blocking
     /// queries.
     CACHED_AND_REFRESHED,
     /// With `?cached`, client agents cache responses, which are used up to the requested age.
     CACHED
-  }
-
-  /// Which agent may answer a request.
-  public enum Scope {
-    /// Only the agent that received it.
-    AGENT,
-    /// The agent that received it, or any server of another datacenter if the request names one.
-    DATACENTER,
-    /// Any server of the datacenter.
-    SERVER,
-    /// The datacenter's leader.
-    LEADER
   }
 
   /// Records an answered request in the metrics.
@@ -65,12 +53,17 @@ public final class Route {
 
   /// @param bodyLimit largest request body in bytes
   public record Method(
-      String name, Guard guard, Endpoint endpoint, long bodyLimit, Scope scope, Recorder recorder) {
+      String name,
+      Guard guard,
+      Endpoint endpoint,
+      long bodyLimit,
+      Placement placement,
+      Recorder recorder) {
     Method measuredBy(Recorder other) {
-      return new Method(name, guard, endpoint, bodyLimit, scope, other);
+      return new Method(name, guard, endpoint, bodyLimit, placement, other);
     }
 
-    Method answeredBy(Scope other) {
+    Method answeredBy(Placement other) {
       return new Method(name, guard, endpoint, bodyLimit, other, recorder);
     }
   }
@@ -109,9 +102,11 @@ public final class Route {
   /// Adds a method. Any server answers a GET and the leader everything else, unless [#answeredBy]
   /// changes this.
   public Route on(String method, Guard guard, Endpoint endpoint, long bodyLimit) {
-    Scope scope =
-        concernsOneAgent() ? Scope.AGENT : method.equals("GET") ? Scope.SERVER : Scope.LEADER;
-    methods.add(new Method(method, guard, endpoint, bodyLimit, scope, (_, _) -> {}));
+    Placement placement =
+        concernsOneAgent()
+            ? Placement.AGENT
+            : method.equals("GET") ? Placement.HEALTHY_SERVER : Placement.LEADER;
+    methods.add(new Method(method, guard, endpoint, bodyLimit, placement, (_, _) -> {}));
     allow += "," + method;
     return this;
   }
@@ -207,9 +202,10 @@ public final class Route {
     return this;
   }
 
-  /// Sets the scope of the methods added so far.
-  public Route answeredBy(Scope scope) {
-    methods.replaceAll(method -> method.answeredBy(scope));
+  /// Sets where the methods added so far are sent before they are parsed. From there, their
+  /// operations may send them further.
+  public Route answeredBy(Placement placement) {
+    methods.replaceAll(method -> method.answeredBy(placement));
     return this;
   }
 

@@ -2,7 +2,6 @@ package org.consulkv.http.snapshot;
 
 import static org.consulkv.server.format.json.JsonTypes.INT64;
 
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,8 +66,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .on("GET", Guard.LEFT_TO_OPERATION, SnapshotRoutes::schedule)
         .describe(
             "uiReadSnapshotSchedule", "Read the results of scheduled snapshots", ApiType.OBJECT)
-        .documentsPermission("operator:read")
-        .answeredBy(Route.Scope.LEADER);
+        .documentsPermission("operator:read");
   }
 
   private static void schedule(ApiRequest request) {
@@ -85,9 +83,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         new SnapshotOperations.Save(
             request.capabilities().snapshots(),
             target(request.query().first(Parameter.FORMAT_SNAPSHOT)));
-    request.api().routing().require(request);
-    reading.afterBarrier(
-        request, options, () -> request.run(save, export -> send(request, options, export)));
+    reading.run(request, options, save, (export, answered) -> send(request, answered, export));
   }
 
   private static Optional<ConsulExport.Target> target(String format) {
@@ -128,7 +124,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     boolean force = flag(request, Parameter.FORCE);
     request.run(
         new SnapshotOperations.Restore(
-            request.capabilities().snapshots(), archive(request), spool, force),
+            request.capabilities().snapshots(), request.exchange().bodyStream(), spool, force),
         _ -> request.ok());
   }
 
@@ -136,12 +132,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     boolean overwrite = flag(request, Parameter.OVERWRITE);
     request.respond(
         new SnapshotOperations.Follow(
-            request.capabilities().snapshots(), archive(request), spool, overwrite),
+            request.capabilities().snapshots(), request.exchange().bodyStream(), spool, overwrite),
         REPORT);
-  }
-
-  private static InputStream archive(ApiRequest request) {
-    request.api().routing().require(request);
-    return request.exchange().bodyStream();
   }
 }

@@ -1,13 +1,14 @@
 package org.consulkv.http.stream;
 
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.PassingChanges;
@@ -39,26 +40,21 @@ public final class ChangeFeeds {
   ///
   /// @param passing whether the stream has only the keys whose checks pass
   public void answer(ApiRequest request, ReadOptions options, boolean passing) {
-    request.api().routing().require(request);
+
     ChangeId after = ChangeId.parse(request.query().first(ChangePoll.AFTER), ChangePoll.AFTER);
     // Even for a stale read, a server that is behind the client has to catch up first.
-    boolean isBehind = after.index() > request.api().operations().index();
+    QueryOptions query = options.query(ReadHandler.queryBytes(request)).staleFrom(after.index());
+    Duration wait = Duration.ofNanos(options.blocks() ? reading.waitNanos(options.maxWait()) : 0);
     if (passing) {
       reading.answer(
           request,
-          new ReadOptions(
-              isBehind ? Consistency.DEFAULT : options.consistency(),
-              options.blocks() ? PassingChanges.UNCHANGED : 0,
-              options.maxWait()),
+          options,
+          options.blocks() ? query.blocking(PassingChanges.UNCHANGED, wait) : query,
           new PassingChanges(new Key(request.rest()), after.scope(), passingSets),
           new PassingFormat(ChangePoll.formatOf(request)));
       return;
     }
-    long waitNanos = options.blocks() ? reading.waitNanos(options.maxWait()) : 0;
-    reading.afterBarrier(
-        request,
-        isBehind ? ReadOptions.PLAIN : options,
-        () -> new ChangePoll(this, request, after, !options.blocks()).start(waitNanos));
+    new ChangePoll(this, request, after, !options.blocks()).start(query, wait);
   }
 
   /// Adds a poll that has these changes to the feed of its audience.

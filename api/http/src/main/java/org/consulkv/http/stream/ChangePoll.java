@@ -1,19 +1,17 @@
 package org.consulkv.http.stream;
 
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.read.ReadHandler;
+import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.blocking.ParkedQuery;
-import org.consulkv.server.engine.blocking.Waiter;
-import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.ChangeId;
@@ -21,7 +19,6 @@ import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.KvChanges;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.kv.Key;
-import org.consulkv.state.radix.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// One poll of a stream of changes, on the server that answers it. The response has the events
@@ -29,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// server and keeps up, changes are written directly to it and the poll continues to wait.
 ///
 /// Threading: confined to the request's event loop.
-final class ChangePoll implements PendingResponse, Waiter<Boolean> {
+final class ChangePoll implements PendingResponse, Reader<Boolean> {
   /// The parameters of a poll: a [ChangeId] and the name of an [EventFormat].
   static final String AFTER = "stream-after";
 
@@ -55,9 +52,10 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   /// Null unless the poll is waiting.
   private @Nullable ChangeFeed feed;
 
+  /// The changes before the wait; null once it has begun.
+  private @Nullable ChangeSet seen;
+
   private ParkedQuery reservation = ParkedQuery.ANSWERED;
-  private @Nullable Future<?> timer;
-  private @Nullable Watch permissions;
 
   /// @param isFirst whether the poll begins a stream, or resumes it after a failure
   ChangePoll(ChangeFeeds feeds, ApiRequest request, ChangeId after, boolean isFirst) {
@@ -82,38 +80,37 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
         : EventFormat.NDJSON;
   }
 
-  /// @param waitNanos how long to wait if nothing has changed; 0 to answer at once
-  void start(long waitNanos) {
-    request.run(
-        new KvChanges(prefix, after, isFirst),
+  /// @param wait how long to wait if nothing has changed; zero to answer at once
+  void start(QueryOptions options, Duration wait) {
+    request.follow(
+        request
+            .api()
+            .gateway()
+            .execute(request.envelope(), new KvChanges(prefix, after, isFirst), options),
         result -> {
           caller = result.caller();
           ChangeSet found = result.set();
           ChangeId end = found.end();
           if (found.changes().filter(List::isEmpty).isEmpty()) {
             respond(found);
-          } else if (waitNanos == 0) {
+          } else if (wait.isZero()) {
             request.send(head(end).body(format.heartbeat(end.text())));
           } else {
             after = end;
-            await(found, waitNanos);
+            seen = found;
+            // This read holds a place among the blocking queries, and ends the wait as theirs ends.
+            QueryOptions reserve = ReadOptions.STALE.query(options.queryBytes()).blocking(1, wait);
+            request
+                .api()
+                .gateway()
+                .read(
+                    request.envelope(),
+                    new KvChanges.Reservation(prefix),
+                    reserve,
+                    ResultEncoder.none(),
+                    this);
           }
         });
-  }
-
-  private void await(ChangeSet seen, long waitNanos) {
-    EventLoop loop = request.exchange().loop();
-    reservation =
-        request
-            .api()
-            .operations()
-            .prepare(caller, new KvChanges.Reservation(prefix))
-            .await(1, ReadHandler.queryBytes(request), this);
-    feed = feeds.subscribe(this, loop, seen, format);
-    timer = loop.schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-    permissions =
-        request.isAuthenticated() ? caller.onChange(() -> loop.execute(this::answerNow)) : null;
-    request.exchange().setPending(this);
   }
 
   private Response head(ChangeId end) {
@@ -137,7 +134,7 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     if (feed == null || batch.end().index() <= after.index()) {
       return;
     }
-    if (batch.firstIndex() <= after.index() || !hasSamePermissions()) {
+    if (batch.firstIndex() <= after.index() || caller.unchanged().isEmpty()) {
       answerNow();
       return;
     }
@@ -149,18 +146,6 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
     }
   }
 
-  /// The token may have expired, or the notification of its change may still be queued.
-  private boolean hasSamePermissions() {
-    try {
-      if (request.isAuthenticated()) {
-        request.authorize();
-      }
-      return request.caller().hasSamePermissionsAs(caller);
-    } catch (ApiException e) {
-      return false; // answering the poll reports the reason
-    }
-  }
-
   private void stopWaiting() {
     if (feed != null) {
       ChangeId complete = feed.remove(this);
@@ -169,19 +154,24 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
       }
       feed = null;
       reservation.cancel();
-      Objects.requireNonNull(timer).cancel(false);
-      if (permissions != null) {
-        permissions.cancel();
-      }
     }
   }
 
   @Override
   public void answerNow() {
     if (feed != null) {
-      stopWaiting();
-      request.authorizeAgain(() -> start(0), request::sendError);
+      answerAgain();
     }
+  }
+
+  private void answerAgain() {
+    stopWaiting();
+    request.authorizeAgain(
+        () -> {
+          request.envelope().stayingHere();
+          start(QueryOptions.STALE, Duration.ZERO);
+        },
+        request::sendError);
   }
 
   @Override
@@ -190,13 +180,18 @@ final class ChangePoll implements PendingResponse, Waiter<Boolean> {
   }
 
   @Override
-  public Executor executor() {
-    return request.exchange().loop();
+  public void waiting(ParkedQuery wait) {
+    reservation = wait;
+    if (seen != null) {
+      feed = feeds.subscribe(this, request.exchange().loop(), seen, format);
+      seen = null;
+      request.exchange().setPending(this);
+    }
   }
 
   @Override
-  public void answer(Indexed<Boolean> expired) {
-    answerNow();
+  public void answer(Indexed<Boolean> expired, Freshness freshness) {
+    answerAgain();
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -76,20 +77,23 @@ public abstract sealed class EventStream implements PendingResponse
     wait = requested.isPositive() ? Collections.max(List.of(requested, MIN_WAIT)) : DEFAULT_WAIT;
   }
 
-  /// Opens a stream if the request asks for one and its route supports it.
+  /// Whether the request asks for a stream, and its route supports that.
+  public static boolean isRequestedBy(ApiRequest request) {
+    return request.methodName().equals("GET")
+        && request.route().has(Route.Trait.BLOCKING)
+        && request.origin().isEmpty()
+        && format(request).isPresent();
+  }
+
+  private static Optional<EventFormat> format(ApiRequest request) {
+    return EventFormat.accepted(request.header(HttpHeaderNames.ACCEPT));
+  }
+
+  /// Starts a stream that [is requested][#isRequestedBy].
   ///
-  /// @return false if the request is to be answered as usual
   /// @throws ApiException if a parameter of the stream is malformed
-  public static boolean opens(ApiRequest request) {
-    if (!request.methodName().equals("GET")
-        || !request.route().has(Route.Trait.BLOCKING)
-        || request.origin().isPresent()) {
-      return false;
-    }
-    EventFormat format = EventFormat.accepted(request.header(HttpHeaderNames.ACCEPT)).orElse(null);
-    if (format == null) {
-      return false;
-    }
+  public static void open(ApiRequest request) {
+    EventFormat format = format(request).orElseThrow();
     if (request.query().has(Parameter.RAW)) {
       throw ApiRequest.badRequest("Cannot specify ?raw for a stream");
     }
@@ -99,7 +103,6 @@ public abstract sealed class EventStream implements PendingResponse
             : new ResultStream(request, format);
     request.exchange().setPending(stream);
     stream.poll(false);
-    return true;
   }
 
   /// The parameters of the next poll, except `wait`.

@@ -1,13 +1,12 @@
 package org.consulkv.http.txn;
 
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
-import org.consulkv.http.route.RequestRouting;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -25,7 +24,6 @@ public final class TxnRoutes {
 
   private final ReadHandler reading;
 
-  private final RequestRouting routing;
   private final String datacenter;
   private final long maxValueBytes;
   private final int maxOperations;
@@ -33,7 +31,6 @@ public final class TxnRoutes {
 
   public TxnRoutes(
       ReadHandler reading,
-      RequestRouting routing,
       String datacenter,
       long maxValueBytes,
       int maxOperations,
@@ -41,7 +38,6 @@ public final class TxnRoutes {
     this.readTime = readTime;
     this.reading = reading;
 
-    this.routing = routing;
     this.datacenter = datacenter;
     this.maxValueBytes = maxValueBytes;
     this.maxOperations = maxOperations;
@@ -102,21 +98,20 @@ public final class TxnRoutes {
   private void read(ApiRequest request, TxnCommand transaction) {
     long startNanos = System.nanoTime();
     ReadOptions options = reading.options(request);
-    Consumer<TxnResult> answer =
-        result -> {
+    BiConsumer<TxnResult, ReadOptions> answer =
+        (result, answered) -> {
           readTime.record(System.nanoTime() - startNanos);
           request.json(
-              reading.leaderHeaders(reply(request, result), options).readOnly(),
+              reading.leaderHeaders(reply(request, result), answered).readOnly(),
               TxnJson.expectedBytes(result),
               json -> TxnJson.read(json, result, NO_INDEX));
         };
-    routing.require(request);
-    reading.afterBarrier(
+
+    reading.run(
         request,
         options,
-        () ->
-            request.run(
-                new TxnOperations.Run(request.capabilities().transactions(), transaction), answer));
+        new TxnOperations.Run(request.capabilities().transactions(), transaction),
+        answer);
   }
 
   private static Response reply(ApiRequest request, TxnResult result) {

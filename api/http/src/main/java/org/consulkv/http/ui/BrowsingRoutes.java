@@ -14,13 +14,13 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
-import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.overview.HealthSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
 import org.consulkv.server.discovery.overview.RuleReports;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.Json;
@@ -102,7 +102,7 @@ public final class BrowsingRoutes {
         .on("POST", aclRead, BrowsingRoutes::checkRules)
         .describe("uiCheckRules", "Check the syntax of rules", ApiType.OBJECT)
         .documentsBody(ApiType.TEXT)
-        .answeredBy(Route.Scope.SERVER);
+        .answeredBy(Placement.HEALTHY_SERVER);
     routes
         .at("/v1/internal/ui/token-rules/{id}")
         .on("GET", aclRead, this::tokenRules)
@@ -160,19 +160,16 @@ public final class BrowsingRoutes {
 
   private void tokenRules(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    request.api().routing().require(request);
+
     var read =
         new RuleReports.OfToken(
             request.capabilities().aclResolver(),
             request.restText(),
             request.query().first(Parameter.NAME));
-    reading.afterBarrier(
+    reading.read(
         request,
         options,
-        () -> {
-          RuleReports.Effective rules =
-              request.api().operations().read(request.caller(), read).value();
-          request.json(json -> RuleReports.Effective.JSON.write(json, rules));
-        });
+        read,
+        (rules, _) -> request.json(json -> RuleReports.Effective.JSON.write(json, rules)));
   }
 }

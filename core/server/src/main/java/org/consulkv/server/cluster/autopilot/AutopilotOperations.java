@@ -25,6 +25,11 @@ public final class AutopilotOperations {
 
   public record Configuration(AutopilotConfigStore configs) implements Action<AutopilotConfig> {
     @Override
+    public boolean isQuery() {
+      return true;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return READ;
     }

@@ -56,6 +56,11 @@ public final class RaftOperations {
 
   public record Configuration(RaftOperations raft) implements Action<RaftConfiguration> {
     @Override
+    public boolean isQuery() {
+      return true;
+    }
+
+    @Override
     public boolean usesState() {
       return false;
     }

@@ -150,6 +150,11 @@ public final class SnapshotOperations {
   /// @param consul the servers of HashiCorp Consul whose format to use; empty for our own
   public record Save(SnapshotOperations snapshots, Optional<ConsulExport.Target> consul)
       implements OnArchive<Export> {
+    @Override
+    public boolean isQuery() {
+      return true;
+    }
+
     public Save(SnapshotOperations snapshots, boolean forConsul) {
       this(snapshots, forConsul ? Optional.of(ConsulExport.Target.DEFAULT) : Optional.empty());
     }

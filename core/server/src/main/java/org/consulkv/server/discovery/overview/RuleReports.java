@@ -12,6 +12,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
@@ -56,6 +57,11 @@ public final class RuleReports {
 
   /// Parses the rules of a policy. Invalid rules are a result and not a failure.
   public record Parse(String text) implements Action<Parsed> {
+    @Override
+    public Placement placement() {
+      return Placement.HEALTHY_SERVER;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.ACL_READ;

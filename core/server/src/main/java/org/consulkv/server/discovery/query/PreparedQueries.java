@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
-import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
+import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Access;
@@ -26,7 +26,6 @@ import org.consulkv.state.coordinate.Distances;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.query.QueryQueries;
-import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
 
 /// Executes prepared queries.
@@ -128,13 +127,12 @@ public final class PreparedQueries {
 
   private CompletableFuture<Optional<QueryResult>> executeWithFailover(
       Snapshot snapshot, String nameOrId, ExecuteOptions options) {
-    try {
-      return needsRegex(snapshot, nameOrId)
-          ? executeOnWorker(nameOrId, options)
-          : withFailover(execute(snapshot, nameOrId, options, Place.EVENT_LOOP), options);
-    } catch (RowMeter.Exceeded isLong) {
-      return executeOnWorker(nameOrId, options);
-    }
+    CompletableFuture<Optional<QueryResult>> result =
+        needsRegex(snapshot, nameOrId)
+            ? null
+            : QueryEvaluator.ifShort(() ->
+                withFailover(execute(snapshot, nameOrId, options, QueryLength.SHORT), options));
+    return result != null ? result : executeOnWorker(nameOrId, options);
   }
 
   private CompletableFuture<Optional<QueryResult>> executeOnWorker(
@@ -159,18 +157,19 @@ public final class PreparedQueries {
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
   Optional<QueryResult> execute(Snapshot snapshot, String nameOrId, ExecuteOptions options) {
-    return execute(snapshot, nameOrId, options, Place.OWN_THREAD);
+    return execute(snapshot, nameOrId, options, QueryLength.LONG);
   }
 
   private Optional<QueryResult> execute(
-      Snapshot snapshot, String nameOrId, ExecuteOptions options, Place place) {
-    return resolve(snapshot, nameOrId).map(query -> execute(snapshot, query, options, place));
+      Snapshot snapshot, String nameOrId, ExecuteOptions options, QueryLength length) {
+    return resolve(snapshot, nameOrId).map(query -> execute(snapshot, query, options, length));
   }
 
   private QueryResult execute(
-      Snapshot snapshot, PreparedQuery query, ExecuteOptions options, Place place) {
+      Snapshot snapshot, PreparedQuery query, ExecuteOptions options, QueryLength length) {
     Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
-    return QueryEvaluator.bounded(snapshot, place, state -> execute(state, query, options, caller));
+    return QueryEvaluator.bounded(
+        snapshot, length, state -> execute(state, query, options, caller));
   }
 
   QueryResult execute(

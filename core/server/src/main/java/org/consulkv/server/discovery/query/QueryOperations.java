@@ -148,6 +148,11 @@ public final class QueryOperations {
   public record Execute(PreparedQueries queries, String nameOrId, ExecuteOptions options)
       implements Action<Optional<QueryResult>> {
     @Override
+    public boolean isQuery() {
+      return true;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
@@ -239,6 +244,11 @@ public final class QueryOperations {
   /// The query that a name or id resolves to, or none.
   public record Explain(PreparedQueries queries, String nameOrId)
       implements Action<List<PreparedQuery>> {
+    @Override
+    public boolean isQuery() {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;

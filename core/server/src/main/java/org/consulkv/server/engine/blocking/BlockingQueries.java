@@ -11,12 +11,10 @@ import java.util.function.Supplier;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
-import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
@@ -96,23 +94,24 @@ public final class BlockingQueries {
   /// @throws RuntimeException if the first evaluation fails
   public <R> ParkedQuery ask(
       BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter) {
-    try {
-      return ask(query, bytes, askedIndex, waiter, Place.EVENT_LOOP);
-    } catch (RowMeter.Exceeded isLong) {
-      var deferred = new DeferredQuery<R>(waiter);
-      evaluator.execute(
-          bytes,
-          () -> deferred.start(later -> ask(query, bytes, askedIndex, later, Place.OWN_THREAD)));
-      return deferred;
+    ParkedQuery asked =
+        QueryEvaluator.ifShort(() -> ask(query, bytes, askedIndex, waiter, QueryLength.SHORT));
+    if (asked != null) {
+      return asked;
     }
+    var deferred = new DeferredQuery<R>(waiter);
+    evaluator.execute(
+        bytes,
+        () -> deferred.start(later -> ask(query, bytes, askedIndex, later, QueryLength.LONG)));
+    return deferred;
   }
 
   private <R> ParkedQuery ask(
-      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, QueryLength length) {
     while (true) {
       QueryGroup<R> group = find(query);
       if (group == null) {
-        ParkedQuery opened = open(query, bytes, askedIndex, waiter, place);
+        ParkedQuery opened = open(query, bytes, askedIndex, waiter, length);
         if (opened != null) {
           return opened;
         }
@@ -123,7 +122,7 @@ public final class BlockingQueries {
             return member;
           }
           case PASSED -> {
-            waiter.answer(indexedFor(askedIndex, group.current(place)));
+            waiter.answer(indexedFor(askedIndex, group.current(length)));
             return ParkedQuery.ANSWERED;
           }
           case CLOSED -> {} // its last waiter has just left: create another group
@@ -150,10 +149,10 @@ public final class BlockingQueries {
   /// Evaluates a query that has no group yet; null if another thread has created the group
   /// meanwhile.
   private <R> @Nullable ParkedQuery open(
-      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, Place place) {
+      BlockingQuery<R> query, long bytes, long askedIndex, Waiter<R> waiter, QueryLength length) {
     var watches = new WatchSet();
     Snapshot snapshot = snapshots.get();
-    Evaluation<R> evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
+    Evaluation<R> evaluation = QueryEvaluator.measure(query, snapshot, watches, length);
     Indexed<R> result = evaluation.result();
     long groupBytes = bytes + (long) WATCH_BYTES * watches.size();
     long counted = groupBytes <= SHORT_BYTES ? 0 : groupBytes;

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.blocking;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.limits.turns.WorkerThreads;
@@ -12,6 +13,7 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
 /// Bounds the evaluation of queries by the rows that they visit. A query is first tried on its
 /// event loop. If it is too long for that, it is evaluated again on another thread, a few at a
@@ -35,14 +37,6 @@ public final class QueryEvaluator {
   private final Executor workers;
   private final long limitBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
-
-  /// Where a query is evaluated, which decides how many rows it may visit.
-  public enum Place {
-    /// Longer queries throw [RowMeter.Exceeded], and must be repeated through [#execute].
-    EVENT_LOOP,
-    /// Also for reads that cannot move to another thread. Longer queries throw an [ApiException].
-    OWN_THREAD
-  }
 
   /// A result that accounts for its memory while it is sent.
   public interface Measured {
@@ -70,29 +64,39 @@ public final class QueryEvaluator {
   record Evaluation<R>(Indexed<R> result, long rows) {}
 
   public static <R> Indexed<R> evaluate(
-      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
-    return measure(query, snapshot, watches, place).result();
+      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, QueryLength length) {
+    return measure(query, snapshot, watches, length).result();
   }
 
   static <R> Evaluation<R> measure(
-      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, Place place) {
-    var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
+      BlockingQuery<R> query, Snapshot snapshot, WatchSet watches, QueryLength length) {
+    var meter = new RowMeter(length == QueryLength.SHORT ? SHORT_ROWS : MAX_ROWS);
     try {
       Snapshot metered = snapshot.metered(meter);
       Indexed<R> result =
-          place == Place.EVENT_LOOP
+          length == QueryLength.SHORT
               ? ScopedValue.where(ON_EVENT_LOOP, meter).call(() -> query.evaluate(metered, watches))
               : query.evaluate(metered, watches);
       long rows = meter.stop();
       if (result.value() instanceof Measured value) {
         value.measured(rows * ROW_BYTES);
-        if (place == Place.OWN_THREAD) {
+        if (length == QueryLength.LONG) {
           value.prepare();
         }
       }
       return new Evaluation<>(result, rows);
     } catch (RowMeter.Exceeded e) {
-      throw place == Place.EVENT_LOOP ? e : tooLarge(e);
+      throw length == QueryLength.SHORT ? e : tooLarge(e);
+    }
+  }
+
+  /// Returns the result of a [QueryLength#SHORT] evaluation; null if it has to be repeated on
+  /// another thread.
+  public static <T> @Nullable T ifShort(Supplier<T> evaluation) {
+    try {
+      return evaluation.get();
+    } catch (RowMeter.Exceeded isLong) {
+      return null;
     }
   }
 
@@ -104,12 +108,12 @@ public final class QueryEvaluator {
   }
 
   /// Runs a read that is no [BlockingQuery].
-  public static <T> T bounded(Snapshot snapshot, Place place, Function<Snapshot, T> read) {
-    var meter = new RowMeter(place == Place.EVENT_LOOP ? SHORT_ROWS : MAX_ROWS);
+  public static <T> T bounded(Snapshot snapshot, QueryLength length, Function<Snapshot, T> read) {
+    var meter = new RowMeter(length == QueryLength.SHORT ? SHORT_ROWS : MAX_ROWS);
     try {
       return read.apply(snapshot.metered(meter));
     } catch (RowMeter.Exceeded e) {
-      throw place == Place.EVENT_LOOP ? e : tooLarge(e);
+      throw length == QueryLength.SHORT ? e : tooLarge(e);
     } finally {
       var _ = meter.stop();
     }
@@ -122,6 +126,21 @@ public final class QueryEvaluator {
             + MAX_ROWS
             + " rows; ask for less, or give the server a larger heap (-Xmx)",
         cause);
+  }
+
+  /// Evaluates a long query that does not block, unless it is cancelled before its turn.
+  ///
+  /// @throws ApiException if too many requests are waiting
+  public <R> ParkedQuery later(long queryBytes, Supplier<Indexed<R>> evaluation, Waiter<R> waiter) {
+    var deferred = new DeferredQuery<R>(waiter);
+    execute(
+        queryBytes,
+        () ->
+            deferred.start(receiver -> {
+              receiver.answer(evaluation.get());
+              return ParkedQuery.ANSWERED;
+            }));
+    return deferred;
   }
 
   /// Runs the first evaluation for a request, which must handle its own failures.

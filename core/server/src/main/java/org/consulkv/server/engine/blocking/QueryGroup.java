@@ -4,10 +4,8 @@ import java.lang.ref.SoftReference;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
-import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.radix.Watch;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -194,7 +192,7 @@ final class QueryGroup<R> {
   }
 
   /// The current result, cached while the state does not change.
-  Indexed<R> current(Place place) {
+  Indexed<R> current(QueryLength length) {
     Snapshot snapshot = engine.snapshot();
     synchronized (this) {
       Indexed<R> known = shared == null ? null : shared.get();
@@ -202,7 +200,7 @@ final class QueryGroup<R> {
         return known;
       }
     }
-    Indexed<R> fresh = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place);
+    Indexed<R> fresh = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length);
     synchronized (this) {
       if (!closed) {
         shared = new SoftReference<>(fresh);
@@ -222,23 +220,25 @@ final class QueryGroup<R> {
   private void scheduleRefresh() {
     Executor executor = runner;
     if (executor != null) {
-      engine.run(executor, () -> refresh(Place.EVENT_LOOP));
+      engine.run(executor, () -> refresh(QueryLength.SHORT));
     }
   }
 
   /// Evaluates the query again, delivers the result to the waiters with a lower index, and arms the
   /// watches for the others.
-  private void refresh(Place place) {
+  private void refresh(QueryLength length) {
     var watches = new WatchSet();
     Snapshot snapshot = beginRefresh();
     Evaluation<R> evaluation;
     try {
-      evaluation = QueryEvaluator.measure(query, snapshot, watches, place);
-    } catch (RowMeter.Exceeded isLong) {
-      engine.evaluator().execute(this::refreshLong);
-      return;
+      evaluation =
+          QueryEvaluator.ifShort(() -> QueryEvaluator.measure(query, snapshot, watches, length));
     } catch (RuntimeException failure) {
       fail(failure);
+      return;
+    }
+    if (evaluation == null) {
+      engine.evaluator().execute(this::refreshLong);
       return;
     }
     Indexed<R> result = evaluation.result();
@@ -273,7 +273,7 @@ final class QueryGroup<R> {
         return;
       }
     }
-    refresh(Place.OWN_THREAD);
+    refresh(QueryLength.LONG);
   }
 
   /// Removes and returns the waiters below the index; all of them if the state was restored,
@@ -331,7 +331,7 @@ final class QueryGroup<R> {
   void expireAll() {
     Indexed<R> result;
     try {
-      result = current(Place.OWN_THREAD);
+      result = current(QueryLength.LONG);
     } catch (RuntimeException failure) {
       fail(failure);
       return;

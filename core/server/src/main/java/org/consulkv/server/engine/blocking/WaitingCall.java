@@ -1,10 +1,7 @@
 package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
-import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
-import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.radix.RowMeter;
 import org.jspecify.annotations.Nullable;
 
 /// A waiter as an element of its group's list.
@@ -52,30 +49,18 @@ final class WaitingCall<R> implements ParkedQuery {
       group.engine().ended(1);
       Indexed<R> current;
       try {
-        current = group.current(Place.EVENT_LOOP);
-      } catch (RowMeter.Exceeded isLong) {
-        answerLater();
-        return;
+        current = QueryEvaluator.ifShort(() -> group.current(QueryLength.SHORT));
+        if (current == null) {
+          var _ =
+              group.engine().evaluator().later(0, () -> group.current(QueryLength.LONG), waiter);
+          return;
+        }
       } catch (RuntimeException failure) {
         waiter.fail(failure);
         return;
       }
       waiter.answer(current);
     }
-  }
-
-  private void answerLater() {
-    var deferred = new DeferredQuery<R>(waiter);
-    try {
-      group.engine().evaluator().execute(0, () -> deferred.start(this::answerOnOwnThread));
-    } catch (ApiException refused) {
-      waiter.fail(refused);
-    }
-  }
-
-  private ParkedQuery answerOnOwnThread(Waiter<R> deferred) {
-    deferred.answer(group.current(Place.OWN_THREAD));
-    return ParkedQuery.ANSWERED;
   }
 
   @Override

@@ -17,6 +17,11 @@ public final class LogErrors {
     };
   }
 
+  /// Whether a future has failed without effect, because there is no leader.
+  public static boolean isNoLeader(Throwable failure) {
+    return translate(failure).kind() == ErrorKind.NO_LEADER;
+  }
+
   private static ApiException translate(LogException log) {
     return switch (log.reason()) {
       case NO_LEADER -> new ApiException(ErrorKind.NO_LEADER, "No cluster leader", log);

@@ -81,8 +81,8 @@ public final class ServerTokens implements TokenSource {
     return resolver.lifeLeft(token);
   }
 
-  /// As [AclResolver#load].
-  CompletableFuture<Void> load(String secret) {
+  @Override
+  public CompletableFuture<Void> load(String secret) {
     OtherServers remote = remote();
     return remote == null ? resolver.load(reads.uncheckedSnapshot(), secret) : remote.ask(secret);
   }

@@ -1,5 +1,6 @@
-/// Runs operations for front ends that have a token's secret and no HTTP request: the calls between
-/// agents, and the agent's own tasks.
+/// The one way for a caller to read or change the replicated state. HTTP, DNS and the calls of
+/// agents translate a request into an operation, and pass it to the
+/// [org.consulkv.server.engine.gateway.Gateway].
 @NullMarked
 package org.consulkv.server.engine.gateway;
 

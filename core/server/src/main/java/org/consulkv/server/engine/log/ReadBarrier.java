@@ -1,6 +1,5 @@
 package org.consulkv.server.engine.log;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
@@ -8,6 +7,7 @@ import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.ServerCondition;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -17,14 +17,21 @@ import org.consulkv.state.store.Store;
 /// front ends whether the state of this server may be used (ADR 0612).
 ///
 /// Threading: thread-safe.
-public final class ReadBarrier {
+public final class ReadBarrier implements ReplicaStatus {
   private static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
+  private static final CompletableFuture<Freshness> CURRENT =
+      CompletableFuture.completedFuture(Freshness.CURRENT);
+  private static final CompletableFuture<Freshness> STALE =
+      CompletableFuture.completedFuture(Freshness.STALE);
   private static final String BEHIND = "this server is behind the leader";
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;
   private final LeaderRetry leaderWait;
+
+  /// Whether a leader has confirmed once that the state was up to date. Before, it may be empty.
+  private volatile boolean wasCurrent;
 
   public ReadBarrier(ReplicatedLog<Outcome> log, Store store, LeaderRetry leaderWait) {
     this.log = log;
@@ -43,8 +50,48 @@ public final class ReadBarrier {
     };
   }
 
-  /// Like a default [#barrier], for callers that cannot turn to another server: a healthy follower
-  /// has `rpc_hold_timeout` to catch up.
+  /// As [#barrier(Consistency)], with the exceptions that the options of a query make.
+  public CompletableFuture<Freshness> barrier(QueryOptions options) {
+    if (permitsMissingLeader(options) && !contact().knownLeader()) {
+      return CompletableFuture.completedFuture(Freshness.LEADERLESS);
+    }
+    if (permitsStale(options)) {
+      return STALE;
+    }
+    CompletableFuture<Void> confirmed = barrier(Consistency.DEFAULT);
+    if (wasCurrent && confirmed.state() == Future.State.SUCCESS) {
+      return CURRENT;
+    }
+    return confirmed.handle((_, failure) -> {
+      if (failure == null) {
+        wasCurrent = true;
+        return Freshness.CURRENT;
+      }
+      if (permitsMissingLeader(options)
+          && LogErrors.isNoLeader(failure)
+          && !UnusableStateException.caused(failure)) {
+        return Freshness.LEADERLESS;
+      }
+      throw LogErrors.translate(failure);
+    });
+  }
+
+  /// Whether the present state is recent enough for a query, without a word from the leader.
+  public boolean permitsStale(QueryOptions options) {
+    return options.consistency() == Consistency.STALE
+        && options.minIndex() <= index()
+        && (options.maxStale().equals(QueryOptions.ANY_AGE)
+            || contact().last().compareTo(options.maxStale()) <= 0);
+  }
+
+  private boolean permitsMissingLeader(QueryOptions options) {
+    return wasCurrent
+        && !options.maxLeaderless().isNegative()
+        && options.maxLeaderless().compareTo(contact().last()) >= 0;
+  }
+
+  /// Like a default [#barrier(Consistency)], for callers that cannot turn to another server: a
+  /// healthy follower has `rpc_hold_timeout` to catch up.
   public CompletableFuture<Void> catchUp() {
     return leaderWait.call(
         () -> attempt(() -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
@@ -65,17 +112,17 @@ public final class ReadBarrier {
     });
   }
 
-  /// Whether this server is a sick follower that knows a leader.
+  @Override
   public boolean prefersLeader() {
     return !log.health().condition().isHealthy() && !log.leads() && log.leader().isPresent();
   }
 
-  /// As [ServerCondition#hasValidState].
+  @Override
   public boolean hasValidState() {
     return log.health().condition().hasValidState();
   }
 
-  /// Whether even stale reads belong on another server.
+  @Override
   public boolean needsOtherServer() {
     return prefersLeader() || !hasValidState();
   }
@@ -88,8 +135,7 @@ public final class ReadBarrier {
             && log.health().peers().values().stream().anyMatch(ServerCondition::isHealthy));
   }
 
-  /// The error for a request that [#needsOtherServer]. It omits the detail of the condition,
-  /// because the caller may not be authenticated.
+  @Override
   public UnusableStateException refusal() {
     ServerCondition condition = log.health().condition();
     return condition.hasValidState()
@@ -122,31 +168,31 @@ public final class ReadBarrier {
     return store.snapshot();
   }
 
-  /// As [Store#generation].
+  @Override
+  public boolean leads() {
+    return log.leads();
+  }
+
+  @Override
+  public long index() {
+    return store.snapshot().index();
+  }
+
+  @Override
+  public long restoreIndex() {
+    return store.snapshot().restoreIndex();
+  }
+
+  @Override
   public long generation() {
     return store.generation();
   }
 
-  /// The values of the headers `X-Consul-KnownLeader` and `X-Consul-LastContact`.
+  @Override
   public Contact contact() {
     if (log.leads()) {
       return Contact.LEADER;
     }
     return new Contact(log.leader().isPresent(), log.lastContact());
-  }
-
-  /// When this server last heard from the leader.
-  ///
-  /// @param last time since then; zero on the leader
-  public record Contact(boolean knownLeader, Duration last) {
-    /// For client agents, which have no state that could be behind.
-    public static final Contact NONE = new Contact(false, Duration.ZERO);
-
-    static final Contact LEADER = new Contact(true, Duration.ZERO);
-
-    /// Whether the values are those of a leader, which most responses have.
-    public boolean isCurrent() {
-      return knownLeader && last.isZero();
-    }
   }
 }

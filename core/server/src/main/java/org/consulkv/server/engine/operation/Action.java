@@ -6,9 +6,14 @@ import org.jspecify.annotations.Nullable;
 /// An operation that is no function of a snapshot. Most are writes, which run on the leader; others
 /// report what one server has in memory.
 public non-sealed interface Action<R extends @Nullable Object> extends Operation {
-  /// Whether the executor first waits until the state has all acknowledged writes. Return true if
-  /// the permission or the result depends on stored data that no command checks again: a new leader
-  /// may not have applied that data yet.
+  @Override
+  default boolean isQuery() {
+    return false;
+  }
+
+  /// Whether the gateway first waits until the state has all acknowledged writes. Return true if
+  /// the permission, the datacenter or the result depends on stored data that no command checks
+  /// again: a new leader may not have applied that data yet.
   default boolean needsCurrentState(Context context) {
     return false;
   }

@@ -16,8 +16,8 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.store.Store;
 
-/// An operation's access to the server. Only the executor creates it, so an operation cannot run in
-/// any other way.
+/// An operation's access to the server. Only the gateway asks for one, so an operation cannot run
+/// in any other way.
 ///
 /// Threading: immutable, so thread-safe.
 public final class Context {

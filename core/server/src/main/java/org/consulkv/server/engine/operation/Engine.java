@@ -3,8 +3,13 @@ package org.consulkv.server.engine.operation;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.blocking.BlockingQueries;
+import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.store.Store;
 
@@ -23,6 +28,8 @@ public final class Engine {
   final Supplier<String> cluster;
   final Clock clock;
   final RandomSource random;
+  private final BlockingQueries blocking;
+  private final Timers timers;
 
   /// @param cluster returns the identity of the cluster
   public Engine(
@@ -33,7 +40,11 @@ public final class Engine {
       AclSettings aclSettings,
       Supplier<String> cluster,
       Clock clock,
-      RandomSource random) {
+      RandomSource random,
+      BlockingQueries blocking,
+      Timers timers) {
+    this.blocking = blocking;
+    this.timers = timers;
     this.store = store;
     this.proposer = proposer;
     this.reads = reads;
@@ -42,5 +53,30 @@ public final class Engine {
     this.cluster = cluster;
     this.clock = clock;
     this.random = random;
+  }
+
+  /// @throws UnusableStateException if the operation needs the state, and that is not valid
+  public Context context(Caller caller, Operation operation) {
+    return new Context(
+        caller, operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot(), this);
+  }
+
+  /// Binds an authorized read to the permissions of its caller and to the encoder of its result.
+  public <T, R> BlockingQuery<R> query(Caller caller, Read<T> read, ResultEncoder<T, R> encoder) {
+    Authorizer rules = caller.authorizer();
+    return new FilteredQuery<>(
+        read, read.filter().passesAll().test(rules) ? null : rules, encoder, this);
+  }
+
+  public ReadBarrier reads() {
+    return reads;
+  }
+
+  public BlockingQueries blocking() {
+    return blocking;
+  }
+
+  public Timers timers() {
+    return timers;
   }
 }

@@ -16,6 +16,22 @@ public sealed interface Operation permits Read, Action {
   /// result is filtered, or [Action#run] authorizes parts one by one.
   Permission permission(Context context);
 
+  /// The servers that may run the operation.
+  default Placement placement() {
+    return !usesState()
+        ? Placement.ANY_SERVER
+        : isQuery() ? Placement.HEALTHY_SERVER : Placement.LEADER;
+  }
+
+  /// Whether a secondary datacenter must forward the operation, because the primary one owns its
+  /// data.
+  default boolean belongsToPrimary(Context context) {
+    return false;
+  }
+
+  /// Whether the operation reports the state, which must then be as recent as the caller asks.
+  boolean isQuery();
+
   /// The objects that the request concerns, as `kind:name` for the audit log, without values and
   /// secrets. Empty if the path of the HTTP request names them.
   default List<String> resources() {

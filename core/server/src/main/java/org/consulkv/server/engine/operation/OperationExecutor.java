@@ -2,18 +2,17 @@ package org.consulkv.server.engine.operation;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.engine.blocking.BlockingQueries;
-import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
+import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
-import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
 /// Validates, authorizes, runs, filters and audits the operations of all front ends.
@@ -50,12 +49,12 @@ public final class OperationExecutor {
   /// Runs a short read on the current state and this thread. Wait for [#barrier] first, unless a
   /// stale result will do.
   public <T> Indexed<T> read(Caller caller, Read<T> read) {
-    return prepare(caller, read).pin().evaluate(QueryEvaluator.Place.OWN_THREAD);
+    return prepare(caller, read).pin().evaluate(QueryLength.LONG);
   }
 
   /// Validates and authorizes a read, to be run at once or as a blocking query.
   public <T> PreparedRead<T> prepare(Caller caller, Read<T> read) {
-    return prepare(caller, read, new Unencoded<>());
+    return prepare(caller, read, ResultEncoder.none());
   }
 
   /// As [#prepare(Caller, Read)], for a response that is encoded once for all who get it.
@@ -125,7 +124,7 @@ public final class OperationExecutor {
   }
 
   /// As [ReadBarrier#contact].
-  public ReadBarrier.Contact contact() {
+  public ReplicaStatus.Contact contact() {
     return reads.contact();
   }
 
@@ -152,34 +151,5 @@ public final class OperationExecutor {
   /// Runs the evaluation of a long read on another thread, as [QueryEvaluator#execute].
   public void evaluateLater(long queryBytes, Runnable evaluation) {
     blocking.evaluator().execute(queryBytes, evaluation);
-  }
-
-  private record Unencoded<T>() implements ResultEncoder<T, T> {
-    @Override
-    public T encode(T value, boolean filtered) {
-      return value;
-    }
-  }
-
-  /// @param restriction null for all callers that get the whole result, so that they share it
-  private record FilteredQuery<T, R>(
-      Read<T> read, @Nullable Authorizer restriction, ResultEncoder<T, R> encoder, Engine engine)
-      implements BlockingQuery<R> {
-    @Override
-    @SuppressWarnings("ReferenceEquality") // a filter returns the same object if it removes nothing
-    public Indexed<R> evaluate(Snapshot snapshot, WatchSet watches) {
-      ResultFilter<T> filter = read.filter();
-      Authorizer rules = restriction == null ? Authorizer.UNRESTRICTED : restriction;
-      var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, engine);
-      Indexed<T> found = read.evaluate(context);
-      T kept = restriction == null ? found.value() : filter.keep().apply(rules, found.value());
-      boolean filtered = context.hasHidden() || (kept != found.value() && encoder.reportsRemoval());
-      return new Indexed<>(found.index(), encoder.encode(kept, filtered));
-    }
-
-    @Override
-    public @Nullable Object version(Snapshot snapshot) {
-      return read.version(snapshot);
-    }
   }
 }

@@ -4,6 +4,7 @@ import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
+import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.blocking.Waiter;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.state.Indexed;
@@ -66,8 +67,8 @@ public final class PreparedRead<R> {
 
     /// @throws org.consulkv.state.radix.RowMeter.Exceeded if the read is too long for an event
     ///   loop; repeat it through [OperationExecutor#evaluateLater]
-    public Indexed<R> evaluate(QueryEvaluator.Place place) {
-      return QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, place);
+    public Indexed<R> evaluate(QueryLength length) {
+      return QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length);
     }
   }
 }

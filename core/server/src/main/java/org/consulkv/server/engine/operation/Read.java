@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> the result, which callers share: it must be immutable
 public non-sealed interface Read<T> extends Operation {
+  @Override
+  default boolean isQuery() {
+    return true;
+  }
+
   /// Reads the snapshot, and adds everything that it reads to the watches. Called on any thread;
   /// must not block.
   Indexed<T> evaluate(ReadContext context);

@@ -5,6 +5,19 @@ package org.consulkv.server.engine.operation;
 ///
 /// @param <R> the response, which must be thread-safe
 public interface ResultEncoder<T, R> {
+  /// Returns results as they are.
+  static <T> ResultEncoder<T, T> none() {
+    return new None<>();
+  }
+
+  /// See [#none].
+  record None<T>() implements ResultEncoder<T, T> {
+    @Override
+    public T encode(T value, boolean filtered) {
+      return value;
+    }
+  }
+
   /// @param filtered whether something was left out that the caller may not read
   R encode(T value, boolean filtered);
 

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;
 
@@ -60,6 +61,15 @@ public final class Caller {
   /// @throws ApiException if the token no longer exists
   public Caller current() {
     return new Caller(resolver.get(), resolver, audit, origin);
+  }
+
+  /// As [#current]; empty if the token is gone or has other permissions.
+  public Optional<Caller> unchanged() {
+    try {
+      return Optional.of(current()).filter(this::hasSamePermissionsAs);
+    } catch (ApiException _) {
+      return Optional.empty(); // the next authentication reports the reason
+    }
   }
 
   /// The same caller at an address, which identifies it unless it has a token of its own.

@@ -18,6 +18,11 @@ public interface TokenSource {
     return Caller.of(() -> resolve(secret), audit);
   }
 
+  /// Completes when [#resolve] knows the token, which is usually at once. Never fails.
+  default CompletableFuture<Void> load(String secret) {
+    return CompletableFuture.completedFuture(null);
+  }
+
   /// Completes when newer data may be available here, also after a failure; empty if there is no
   /// other source.
   Optional<CompletableFuture<Void>> refresh(String secret);

@@ -24,6 +24,11 @@ import org.consulkv.state.store.Store;
 /// @param isFirst whether the request begins a stream, or resumes it after a failure
 public record KvChanges(Key prefix, ChangeId after, boolean isFirst)
     implements Action<KvChanges.Found> {
+  @Override
+  public boolean isQuery() {
+    return true;
+  }
+
   /// @param caller with the permissions that selected the changes
   public record Found(ChangeSet set, Caller caller) {}
 

@@ -23,6 +23,11 @@ public final class TxnOperations {
   public record Run(Transactions transactions, TxnCommand transaction)
       implements Action<TxnResult> {
     @Override
+    public boolean isQuery() {
+      return transaction.readOnly();
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE; // TxnPermissions authorizes each part
     }

@@ -44,6 +44,11 @@ public final class ConfigOperations {
   /// @param expectedIndex write only if the entry has this ModifyIndex; 0 if there must be none
   public record Put(ConfigEntry entry, OptionalLong expectedIndex) implements Action<Boolean> {
     @Override
+    public boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return ConfigPermissions.toWrite(entry);
     }
@@ -82,6 +87,11 @@ public final class ConfigOperations {
   /// Removes an entry. One that does not exist counts as removed.
   public record Delete(String kind, String name) implements Action<Boolean> {
     @Override
+    public boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
+    @Override
     public void validate() {
       ConfigEntries.requireKind(kind, ErrorKind.BAD_REQUEST);
     }
@@ -99,6 +109,11 @@ public final class ConfigOperations {
 
   /// Removes an entry if it has this ModifyIndex, and returns whether it had.
   public record CompareAndDelete(Delete delete, long expectedIndex) implements Action<Boolean> {
+    @Override
+    public boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
     @Override
     public void validate() {
       delete.validate();

@@ -45,6 +45,11 @@ public final class IntentionWrites {
 
   /// A write that names its destination.
   public interface ToDestination<R extends @Nullable Object> extends Action<R> {
+    @Override
+    default boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
     String destination();
 
     @Override
@@ -119,6 +124,11 @@ public final class IntentionWrites {
   /// A write that needs the permission for the destination of the intention with an id. That
   /// destination never changes.
   public sealed interface ById extends Action<Void> {
+    @Override
+    default boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
     String id();
 
     @Override

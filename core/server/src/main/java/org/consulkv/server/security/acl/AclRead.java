@@ -16,4 +16,12 @@ public interface AclRead<T> extends Read<T> {
   default ResultFilter<T> filter() {
     return ResultFilter.none();
   }
+
+  /// A read of global tokens, which a secondary datacenter may not have.
+  interface OfTokens<T> extends AclRead<T> {
+    @Override
+    default boolean belongsToPrimary(Context context) {
+      return AclResolver.usesPrimary(context.aclSettings(), context.snapshot());
+    }
+  }
 }

@@ -195,6 +195,10 @@ public final class AclResolver {
 
   /// Whether the primary datacenter resolves tokens, because they are not replicated, or not yet.
   public boolean usesPrimary(Snapshot snapshot) {
+    return usesPrimary(settings, snapshot);
+  }
+
+  static boolean usesPrimary(AclSettings settings, Snapshot snapshot) {
     return settings.secondary().isPresent()
         && (!settings.storesTokens()
             || AclQueries.token(snapshot, WatchSet.NONE, Token.ANONYMOUS).value().isEmpty());

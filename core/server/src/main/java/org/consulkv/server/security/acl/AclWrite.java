@@ -131,4 +131,12 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
   static ApiException badRequest(String message) {
     return new ApiException(ErrorKind.BAD_REQUEST, "Bad request: " + message);
   }
+
+  /// A write that only the primary datacenter executes.
+  interface Global<R extends @Nullable Object> extends AclWrite<R> {
+    @Override
+    default boolean belongsToPrimary(Context context) {
+      return true;
+    }
+  }
 }

@@ -65,6 +65,11 @@ public final class LegacyTokens {
   /// All such tokens. They are named by their secrets, so this needs `acl:write`.
   public record All() implements AclRead<List<Token>> {
     @Override
+    public boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.ACL_WRITE;
     }
@@ -78,6 +83,11 @@ public final class LegacyTokens {
 
   /// The token with this secret, or none. The secret is the only permission needed.
   public record Get(String secret) implements AclRead<List<Token>> {
+    @Override
+    public boolean belongsToPrimary(Context context) {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -99,7 +109,7 @@ public final class LegacyTokens {
   ///
   /// @param secret empty for a random one
   public record Put(String secret, String name, String type, String rules)
-      implements AclWrite<Token> {
+      implements AclWrite.Global<Token> {
     @Override
     public void validate() {
       if (!type.equals(CLIENT) && !type.equals(MANAGEMENT)) {
@@ -145,7 +155,7 @@ public final class LegacyTokens {
   }
 
   /// Deletes the token with this secret, if there is one.
-  public record Delete(String secret) implements AclWrite<Void> {
+  public record Delete(String secret) implements AclWrite.Global<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
       return find(context.snapshot(), secret)

@@ -14,6 +14,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.json.JsonMapping;
@@ -42,6 +43,11 @@ public final class OwnGrants {
   /// The policies of the token and of its roles that have these ids.
   public record Policies(List<String> ids) implements Action<List<Policy>> {
     @Override
+    public Placement placement() {
+      return Placement.HEALTHY_SERVER;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
@@ -65,6 +71,11 @@ public final class OwnGrants {
 
   /// The roles of the token that have these ids.
   public record Roles(List<String> ids) implements Action<List<RoleView>> {
+    @Override
+    public Placement placement() {
+      return Placement.HEALTHY_SERVER;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;

@@ -35,7 +35,7 @@ public final class PolicyOperations {
     }
   }
 
-  public record Create(NewPolicy policy) implements AclWrite<Policy> {
+  public record Create(NewPolicy policy) implements AclWrite.Global<Policy> {
     @Override
     public void validate() {
       if (!policy.id().isEmpty()) {
@@ -55,7 +55,7 @@ public final class PolicyOperations {
     }
   }
 
-  public record Update(AclId id, NewPolicy policy) implements AclWrite<Policy> {
+  public record Update(AclId id, NewPolicy policy) implements AclWrite.Global<Policy> {
     @Override
     public void validate() {
       AclWrite.requireSameId(id, policy.id(), "Policy ID");
@@ -81,7 +81,7 @@ public final class PolicyOperations {
     }
   }
 
-  public record Delete(AclId id) implements AclWrite<Void> {
+  public record Delete(AclId id) implements AclWrite.Global<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
       if (Policy.isBuiltIn(id)) {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.consulkv.pki.Blake2b;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
@@ -41,6 +42,11 @@ public final class PrefixRules {
   ///
   /// @param ttl for which the agent may keep the result
   public record Get(Duration ttl) implements Action<Map<String, Object>> {
+    @Override
+    public Placement placement() {
+      return Placement.HEALTHY_SERVER;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;

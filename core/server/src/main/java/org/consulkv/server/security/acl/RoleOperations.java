@@ -27,7 +27,7 @@ public final class RoleOperations {
     }
   }
 
-  public record Create(NewRole role) implements AclWrite<RoleView> {
+  public record Create(NewRole role) implements AclWrite.Global<RoleView> {
     @Override
     public void validate() {
       if (!role.id().isEmpty()) {
@@ -41,7 +41,7 @@ public final class RoleOperations {
     }
   }
 
-  public record Update(AclId id, NewRole role) implements AclWrite<RoleView> {
+  public record Update(AclId id, NewRole role) implements AclWrite.Global<RoleView> {
     @Override
     public void validate() {
       AclWrite.requireSameId(id, role.id(), "Role ID");
@@ -53,7 +53,7 @@ public final class RoleOperations {
     }
   }
 
-  public record Delete(AclId id) implements AclWrite<Void> {
+  public record Delete(AclId id) implements AclWrite.Global<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
       AclWrite.requireExisting(AclQueries.role(context.snapshot(), WatchSet.NONE, id), "role");

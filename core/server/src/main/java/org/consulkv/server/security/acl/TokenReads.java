@@ -12,6 +12,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResultFilter;
@@ -38,7 +39,7 @@ public final class TokenReads {
     return AclQueries.token(state, WatchSet.NONE, accessor).value();
   }
 
-  public record Get(AclId accessor) implements AclRead<Optional<TokenView>> {
+  public record Get(AclId accessor) implements AclRead.OfTokens<Optional<TokenView>> {
     @Override
     public Indexed<Optional<TokenView>> evaluate(ReadContext context) {
       return AclQueries.token(context.snapshot(), context.watches(), accessor)
@@ -52,7 +53,7 @@ public final class TokenReads {
   }
 
   /// The token with this secret, unless it has expired. The secret is the only permission needed.
-  public record Own(String secret) implements AclRead<Optional<TokenView>> {
+  public record Own(String secret) implements AclRead.OfTokens<Optional<TokenView>> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -87,7 +88,7 @@ public final class TokenReads {
   }
 
   public record Expand(AclId accessor, AgentPolicy agent)
-      implements AclRead<Optional<ExpandedToken>> {
+      implements AclRead.OfTokens<Optional<ExpandedToken>> {
     @Override
     public Indexed<Optional<ExpandedToken>> evaluate(ReadContext context) {
       return new Get(accessor)
@@ -114,7 +115,8 @@ public final class TokenReads {
 
   /// @param service only tokens with an identity or a templated policy for this service; empty for
   ///   all
-  public record All(TokenFilter links, String service) implements AclRead<List<TokenView>> {
+  public record All(TokenFilter links, String service)
+      implements AclRead.OfTokens<List<TokenView>> {
     @Override
     public void validate() {
       if (!service.isEmpty() && !links.equals(TokenFilter.ALL)) {
@@ -151,6 +153,16 @@ public final class TokenReads {
   /// Translates the rules of a token from before Consul 1.4.
   public record TranslateRules(AclId accessor) implements Action<String> {
     @Override
+    public Placement placement() {
+      return Placement.HEALTHY_SERVER;
+    }
+
+    @Override
+    public boolean belongsToPrimary(Context context) {
+      return AclResolver.usesPrimary(context.aclSettings(), context.snapshot());
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.ACL_READ;
     }
@@ -170,62 +182,12 @@ public final class TokenReads {
     }
   }
 
-  /// A fact that decides how an agent proceeds, such as whether it forwards a request to the
-  /// primary datacenter. It is never sent to a client, so it needs no permission.
-  public interface Condition extends AclRead<Boolean> {
-    boolean holds(ReadContext context);
-
-    @Override
-    default Permission permission(Context context) {
-      return Permission.NONE;
-    }
-
-    @Override
-    default Indexed<Boolean> evaluate(ReadContext context) {
-      return new Indexed<>(context.snapshot().index(), holds(context));
-    }
-  }
-
-  /// Whether this datacenter stores the global tokens.
-  public record AreStoredHere(AclResolver resolver) implements Condition {
-    @Override
-    public boolean holds(ReadContext context) {
-      return !resolver.usesPrimary(context.snapshot());
-    }
-  }
-
-  /// Whether this is the accessor of a local token.
-  public record IsLocal(String accessor) implements Condition {
-    @Override
-    public boolean holds(ReadContext context) {
-      return AclId.parse(accessor)
-          .flatMap(id -> find(context.snapshot(), id))
-          .filter(Token::local)
-          .isPresent();
-    }
-  }
-
-  /// Whether this is the secret of a local token.
-  public record IsLocalSecret(String secret) implements Condition {
-    @Override
-    public boolean holds(ReadContext context) {
-      return AclQueries.tokenBySecret(context.snapshot(), WatchSet.NONE, secret)
-          .value()
-          .filter(Token::local)
-          .isPresent();
-    }
-
-    @Override
-    public String toString() {
-      return "IsLocalSecret[]";
-    }
-  }
-
   /// Whether the cluster has had a management token.
-  public record IsBootstrapped() implements Condition {
+  public record IsBootstrapped() implements AclRead<Boolean> {
     @Override
-    public boolean holds(ReadContext context) {
-      return AclQueries.resetIndex(context.snapshot()).isPresent();
+    public Indexed<Boolean> evaluate(ReadContext context) {
+      return new Indexed<>(
+          context.snapshot().index(), AclQueries.resetIndex(context.snapshot()).isPresent());
     }
   }
 }

@@ -27,12 +27,22 @@ public final class TokenWrites {
 
   public record Create(NewToken token) implements AclWrite<TokenView> {
     @Override
+    public boolean belongsToPrimary(Context context) {
+      return !token.local();
+    }
+
+    @Override
     public CompletableFuture<TokenView> run(Context context) {
       return store(context, validator(context).create(token), true);
     }
   }
 
   public record Update(AclId accessor, NewToken token) implements AclWrite<TokenView> {
+    @Override
+    public boolean belongsToPrimary(Context context) {
+      return mayBeGlobal(context, accessor);
+    }
+
     @Override
     public void validate() {
       AclWrite.requireSameId(accessor, token.accessor(), "Token Accessor ID");
@@ -52,6 +62,11 @@ public final class TokenWrites {
   /// @param description empty for that of the other token
   public record Clone(AclId accessor, String description) implements AclWrite<TokenView> {
     @Override
+    public boolean belongsToPrimary(Context context) {
+      return mayBeGlobal(context, accessor);
+    }
+
+    @Override
     public CompletableFuture<TokenView> run(Context context) {
       Token other =
           TokenReads.find(context.snapshot(), accessor).orElseThrow(AclResolver::notFound);
@@ -60,6 +75,11 @@ public final class TokenWrites {
   }
 
   public record Delete(AclId accessor) implements AclWrite<Void> {
+    @Override
+    public boolean belongsToPrimary(Context context) {
+      return mayBeGlobal(context, accessor);
+    }
+
     @Override
     public CompletableFuture<Void> run(Context context) {
       if (accessor.equals(Token.ANONYMOUS)) {
@@ -76,7 +96,7 @@ public final class TokenWrites {
   /// @param resetIndex allows it once more if it is the index that the refusal named; else 0
   /// @param secret a UUID; empty for a random one
   public record Bootstrap(BootstrapReservation reservation, long resetIndex, String secret)
-      implements AclWrite<TokenView> {
+      implements AclWrite.Global<TokenView> {
     @Override
     public void validate() {
       if (!secret.isEmpty() && AclId.parse(secret).isEmpty()) {
@@ -174,5 +194,10 @@ public final class TokenWrites {
   /// The context's snapshot is old after a write, and after the verification of a login.
   private static Snapshot latest(Context context) {
     return context.store().snapshot();
+  }
+
+  /// An unknown token may be a global one that is not replicated.
+  private static boolean mayBeGlobal(Context context, AclId accessor) {
+    return TokenReads.find(context.snapshot(), accessor).filter(Token::local).isEmpty();
   }
 }

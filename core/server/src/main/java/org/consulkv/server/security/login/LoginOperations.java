@@ -14,6 +14,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.json.JsonMapping;
@@ -143,6 +144,11 @@ public final class LoginOperations {
   /// Lists the auth methods for logins in the browser.
   public record OidcProviders() implements Open<List<Provider>> {
     @Override
+    public Placement placement() {
+      return Placement.HEALTHY_SERVER;
+    }
+
+    @Override
     public CompletableFuture<List<Provider>> run(Context context) {
       return completedFuture(
           AclQueries.authMethods(context.snapshot(), WatchSet.NONE).value().stream()
@@ -154,6 +160,14 @@ public final class LoginOperations {
 
   /// Deletes the token with this secret, if a login created it.
   public record Logout(String secret) implements Open<Void> {
+    @Override
+    public boolean belongsToPrimary(Context context) {
+      return AclQueries.tokenBySecret(context.snapshot(), WatchSet.NONE, secret)
+          .value()
+          .filter(Token::local)
+          .isEmpty();
+    }
+
     @Override
     public CompletableFuture<Void> run(Context context) {
       Token token =

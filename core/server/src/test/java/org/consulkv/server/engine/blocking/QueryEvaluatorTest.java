@@ -138,12 +138,11 @@ class QueryEvaluatorTest {
   void boundsOtherReadsByTheirPlace() {
     long tooMany = Runtime.getRuntime().maxMemory();
 
-    assertThat(read(QueryEvaluator.Place.EVENT_LOOP, 10)).isEqualTo(10);
-    assertThat(read(QueryEvaluator.Place.OWN_THREAD, 100_000)).isEqualTo(100_000);
-    assertThatThrownBy(() -> read(QueryEvaluator.Place.EVENT_LOOP, 100_000))
+    assertThat(read(QueryLength.SHORT, 10)).isEqualTo(10);
+    assertThat(read(QueryLength.LONG, 100_000)).isEqualTo(100_000);
+    assertThatThrownBy(() -> read(QueryLength.SHORT, 100_000))
         .isInstanceOf(RowMeter.Exceeded.class);
-    assertThatThrownBy(() -> read(QueryEvaluator.Place.OWN_THREAD, tooMany))
-        .isInstanceOf(ApiException.class);
+    assertThatThrownBy(() -> read(QueryLength.LONG, tooMany)).isInstanceOf(ApiException.class);
   }
 
   @Test
@@ -155,8 +154,7 @@ class QueryEvaluatorTest {
           return new Indexed<>(1, bytes::set);
         };
 
-    QueryEvaluator.evaluate(
-        query, store.snapshot(), WatchSet.NONE, QueryEvaluator.Place.EVENT_LOOP);
+    QueryEvaluator.evaluate(query, store.snapshot(), WatchSet.NONE, QueryLength.SHORT);
 
     assertThat(bytes).hasValue(8000);
   }
@@ -174,10 +172,10 @@ class QueryEvaluatorTest {
     assertThat(waiter.failures).singleElement().asString().contains("too many long queries");
   }
 
-  private long read(QueryEvaluator.Place place, long rows) {
+  private long read(QueryLength length, long rows) {
     return QueryEvaluator.bounded(
         store.snapshot(),
-        place,
+        length,
         snapshot -> {
           snapshot.visit(rows);
           return rows;

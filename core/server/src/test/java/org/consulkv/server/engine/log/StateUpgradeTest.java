@@ -21,6 +21,7 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.ChecksumReport;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
@@ -221,7 +222,9 @@ class StateUpgradeTest {
                 () -> "",
                 AutopilotConfig.DEFAULT,
                 Duration.ZERO,
-                ServerObserver.NONE));
+                ServerObserver.NONE,
+                "",
+                RequestLimit.NONE));
     log.lead(true);
     return server;
   }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import org.consulkv.limits.regex.Regex;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
-import org.consulkv.server.engine.blocking.QueryEvaluator.Place;
+import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonMapping;
@@ -97,9 +97,10 @@ class FilterLimitsTest {
     BlockingQuery<List<String>> query =
         (_, _) -> new Indexed<>(1, parse("Node == a").of(Collections.nCopies(100, "a"), slow));
     Snapshot state = new Store().snapshot();
-    assertThatThrownBy(() -> QueryEvaluator.evaluate(query, state, WatchSet.NONE, Place.EVENT_LOOP))
+    assertThatThrownBy(
+            () -> QueryEvaluator.evaluate(query, state, WatchSet.NONE, QueryLength.SHORT))
         .isInstanceOf(RowMeter.Exceeded.class);
-    assertThat(QueryEvaluator.evaluate(query, state, WatchSet.NONE, Place.OWN_THREAD).value())
+    assertThat(QueryEvaluator.evaluate(query, state, WatchSet.NONE, QueryLength.LONG).value())
         .hasSize(100);
   }
 

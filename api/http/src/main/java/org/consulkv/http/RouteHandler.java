@@ -3,22 +3,31 @@ package org.consulkv.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.util.AsciiString;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import org.consulkv.http.audit.AuditLog;
+import org.consulkv.http.audit.AuditedExchange;
+import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.openapi.QueryParameters;
+import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
-import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.http.stream.EventStream;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
 
-/// Checks that apply to every request before it is routed: blocked endpoints, allowed methods,
-/// networks that may write, rate limits, and parameters without effect. A refused request is
-/// answered here.
+/// Receives a request to a route, and passes it to the gateway unless HTTP itself has a reason to
+/// refuse it: a blocked endpoint, the method, the client's network, or a parameter. Refusals pass
+/// the gateway too, so that they are audited.
 ///
 /// Threading: the connection's event loop.
-final class RequestAdmission {
+final class RouteHandler implements RequestHandler {
   private static final AsciiString NAMESPACE = AsciiString.cached("X-Consul-Namespace");
   private static final AsciiString PARTITION = AsciiString.cached("X-Consul-Partition");
 
@@ -35,33 +44,94 @@ final class RequestAdmission {
   }
 
   private final ApiRequest request;
-  private final String path;
-  private final RequestLimiter limiter;
+  private final boolean mayWrite;
+  private final AuditLog audit;
+  private @Nullable CompletableFuture<Void> largeAdmitted;
 
-  RequestAdmission(ApiRequest request, RequestLimiter limiter) {
-    this.limiter = limiter;
+  /// @param mayWrite false for a write from outside `allow_write_http_from`
+  RouteHandler(ApiRequest request, boolean mayWrite, AuditLog audit) {
     this.request = request;
-    path = request.path();
+    this.mayWrite = mayWrite;
+    this.audit = audit;
   }
 
-  /// Returns whether the request may proceed. If not, a response was sent.
+  @Override
+  public long bodyLimit() {
+    return request.bodyLimit();
+  }
+
+  @Override
+  public CompletableFuture<Void> admitLarge() {
+    if (largeAdmitted == null) {
+      var _ =
+          request.parseQuery(); // for the token; errors are reported when the request is handled
+      largeAdmitted = RequestBudget.admitLarge(request, request.guard());
+    }
+    return largeAdmitted;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> hasAnyPermission() {
+    return RequestBudget.hasAnyPermission(request);
+  }
+
+  @Override
+  public boolean streamsBody() {
+    return mayWrite && request.streamsBody();
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    QueryString.Malformed malformed = request.parseQuery();
+    request.begin(audit.isEnabled() ? new AuditedExchange(exchange, request, audit) : exchange);
+    try {
+      Runnable refusal = refusal(malformed);
+      if (refusal != null) {
+        request.serveHere(false, refusal);
+      } else if (RequestBudget.isLarge(request)) {
+        request.follow(
+            admitLarge().handle((_, denial) -> Optional.ofNullable(denial)),
+            denial -> denial.ifPresentOrElse(this::refuse, this::serve));
+      } else {
+        serve();
+      }
+    } catch (ApiException refused) {
+      refuse(refused);
+    }
+  }
+
+  private void serve() {
+    if (EventStream.isRequestedBy(request)) {
+      request.serveHere(true, () -> EventStream.open(request));
+    } else {
+      request.serve();
+    }
+  }
+
+  private void refuse(Throwable reason) {
+    request.serveHere(false, () -> request.fail(reason));
+  }
+
+  /// Returns the step that answers a request which must not reach its endpoint; otherwise null.
   ///
-  /// @param mayWrite whether the client's address is in `allow_write_http_from`
-  /// @throws ApiException if the request is refused
-  boolean isGranted(boolean mayWrite) {
+  /// @throws ApiException if the request is refused with the usual form of an error
+  private @Nullable Runnable refusal(QueryString.@Nullable Malformed malformed) {
+    if (malformed instanceof QueryString.TooManyParameters) {
+      throw ApiRequest.badRequest("Bad request: " + malformed.getMessage());
+    }
+    if (malformed != null) {
+      return () -> request.send(request.reply(500));
+    }
     if (request.origin().isEmpty() && isBlocked()) {
-      refuse(request.reply(403), "Endpoint is blocked by agent configuration");
-      return false;
+      return text(request.reply(403), "Endpoint is blocked by agent configuration");
     }
     if (request.methodName().equals("OPTIONS")) {
-      sendAllowedMethods();
-      return false;
+      return this::sendAllowedMethods;
     }
     if (!request.hasMethod()) {
-      refuse(
+      return text(
           request.reply(405).header(Headers.ALLOW, request.route().allowWhenRefused()),
           "method " + request.methodName() + " not allowed");
-      return false;
     }
     if (!mayWrite) {
       throw new ApiException(ErrorKind.FORBIDDEN, "Access is restricted");
@@ -73,41 +143,22 @@ final class RequestAdmission {
     if (request.exchange().bodyLength() > 0 && request.methodName().equals("GET")) {
       Parameters.RULE.reportBody(request);
     }
-    limitRate();
-    return true;
+    return null;
   }
 
   private boolean isBlocked() {
     for (String prefix : request.api().config().http().blockEndpoints()) {
-      if (path.startsWith(prefix)) {
+      if (request.path().startsWith(prefix)) {
         return true;
       }
     }
     return false;
   }
 
-  /// Requests that operators need to inspect and repair an overloaded cluster are exempt.
-  private void limitRate() {
-
-    if (!limiter.isEnabled()
-        || request.scope() == Route.Scope.AGENT
-        || path.startsWith("/v1/status/")
-        || path.startsWith("/v1/operator/")) {
-      return;
-    }
-    RequestLimiter.Kind kind = RequestLimiter.Kind.READ;
-    if (request.isWrite() && request.scope() != Route.Scope.SERVER) {
-      kind =
-          request.api().routing().leads()
-              ? RequestLimiter.Kind.LEADER_WRITE
-              : RequestLimiter.Kind.WRITE;
-    }
-    limiter.admit(kind, request.route().path(), request::clientIp);
-  }
-
-  private void refuse(Response reply, String message) {
-    request.send(
-        reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8)));
+  private Runnable text(Response reply, String message) {
+    return () ->
+        request.send(
+            reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8)));
   }
 
   private void sendAllowedMethods() {

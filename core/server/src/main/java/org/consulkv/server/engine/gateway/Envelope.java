@@ -1,0 +1,138 @@
+package org.consulkv.server.engine.gateway;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.TokenSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The part of a request that is the same for all operations: its sender, its datacenter, its audit
+/// event and the way to forward it. All operations of a request share one envelope, which records
+/// the stages that need not be repeated.
+///
+/// Threading: used by one stage at a time. Stages that have waited continue on its executor.
+public final class Envelope {
+  private static final Logger LOG = LoggerFactory.getLogger(Envelope.class);
+  private static final Consumer<Caller> NO_GUARD = _ -> {};
+
+  final String secret;
+  final CallerId address;
+  final Executor executor;
+  AuditTrail audit = AuditTrail.NONE;
+  String datacenter = "";
+  Consumer<Caller> guard = NO_GUARD;
+  @Nullable Forward forward;
+
+  /// Set if the secret does not decide who acts.
+  @Nullable Caller known;
+
+  /// Null if the request is exempt from the limit of requests, or has been counted.
+  @Nullable String limitName;
+
+  boolean isWrite;
+
+  /// Also set when the request was sent to the leader, and has come back.
+  boolean staysHere;
+
+  boolean hasRefreshedToken;
+  @Nullable Caller caller;
+
+  /// Whether nothing has been awaited since `caller` was authenticated.
+  boolean isCallerCurrent;
+
+  Freshness freshness = Freshness.CURRENT;
+
+  private Envelope(String secret, CallerId address, Executor executor) {
+    this.secret = secret;
+    this.address = address;
+    this.executor = executor;
+  }
+
+  /// @param secret of the token; empty for none
+  /// @param address identifies the sender unless its token does
+  /// @param executor must not be a thread of the log
+  public static Envelope of(String secret, CallerId address, Executor executor) {
+    return new Envelope(secret, address, executor);
+  }
+
+  /// For a further request of a caller that is authenticated, such as [Caller#SYSTEM].
+  public static Envelope of(Caller caller, Executor executor) {
+    Envelope envelope = new Envelope("", caller.id(), executor).auditedBy(caller.audit());
+    envelope.known = caller;
+    return envelope;
+  }
+
+  public Envelope auditedBy(AuditTrail trail) {
+    audit = trail;
+    return this;
+  }
+
+  /// Lets the gateway choose another agent. Otherwise the request runs here or fails, as suits the
+  /// calls of agents, which try other servers by themselves.
+  public Envelope forwardedBy(Forward sender) {
+    forward = sender;
+    return this;
+  }
+
+  /// @param name the datacenter that the request names; an empty one changes nothing
+  public Envelope addressedTo(String name) {
+    datacenter = name.isEmpty() ? datacenter : name;
+    return this;
+  }
+
+  /// Subjects the request to the [RequestLimit].
+  public Envelope limitedAs(String name, boolean write) {
+    limitName = name;
+    isWrite = write;
+    return this;
+  }
+
+  /// @param check runs after each authentication, and throws an `ApiException` to deny the request
+  public Envelope guardedBy(Consumer<Caller> check) {
+    guard = check;
+    return this;
+  }
+
+  /// @param ignores true to treat the sender as one without permissions, even if its token does not
+  ///   exist
+  public Envelope ignoringToken(boolean ignores) {
+    known = ignores ? Caller.unauthenticated(audit).from(address) : null;
+    isCallerCurrent = false;
+    return this;
+  }
+
+  /// Keeps further operations from being sent to the leader, because a part of the response has
+  /// come from this server.
+  public Envelope stayingHere() {
+    staysHere = true;
+    return this;
+  }
+
+  /// The caller as of the last authentication; null before the first.
+  public @Nullable Caller caller() {
+    return caller;
+  }
+
+  /// The guarantee with which the last query was answered.
+  public Freshness freshness() {
+    return freshness;
+  }
+
+  Caller authenticate(TokenSource tokens) {
+    return tokens.authenticate(secret, audit).from(address);
+  }
+
+  void execute(Runnable stage) {
+    try {
+      executor.execute(stage);
+    } catch (RejectedExecutionException stopped) {
+      LOG.atDebug().setCause(stopped).log("request ended with its listener");
+    }
+  }
+}

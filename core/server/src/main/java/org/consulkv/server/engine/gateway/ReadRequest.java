@@ -1,0 +1,218 @@
+package org.consulkv.server.engine.gateway;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.blocking.BlockingQuery;
+import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.blocking.QueryEvaluator;
+import org.consulkv.server.engine.blocking.QueryLength;
+import org.consulkv.server.engine.blocking.Waiter;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Engine;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// The last stage of a [Read]: evaluates it on this thread if it is short, on another one if it is
+/// long, or after a change if it is a blocking query.
+///
+/// Threading: as its [Envelope].
+final class ReadRequest<T, R> extends Request.Translated {
+  private final Gateway gateway;
+  private final Read<T> read;
+  private final ResultEncoder<T, R> encoder;
+  private final Reader<R> reader;
+  private boolean blocks;
+
+  ReadRequest(
+      Gateway gateway,
+      Envelope envelope,
+      Read<T> read,
+      QueryOptions options,
+      ResultEncoder<T, R> encoder,
+      Reader<R> reader) {
+    super(envelope, read, options);
+    this.gateway = gateway;
+    this.read = read;
+    this.encoder = encoder;
+    this.reader = reader;
+    blocks = options.blocks();
+  }
+
+  @Override
+  void run(Context context) {
+    Engine engine = gateway.engine();
+    BlockingQuery<R> query = engine.query(context.caller(), read, encoder);
+    if (blocks) {
+      var wait = new Wait<>(this, context.caller());
+      wait.start(engine.blocking().ask(query, options.queryBytes(), options.index(), wait), this);
+      return;
+    }
+    Indexed<R> result = QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
+    if (result != null) {
+      reader.answer(result, Objects.requireNonNull(freshness));
+    } else {
+      var wait = new Wait<>(this, context.caller());
+      wait.start(
+          engine
+              .blocking()
+              .evaluator()
+              .later(options.queryBytes(), () -> evaluate(query, QueryLength.LONG), wait),
+          this);
+    }
+  }
+
+  private Indexed<R> evaluate(BlockingQuery<R> query, QueryLength length) {
+    Snapshot snapshot = gateway.engine().reads().snapshot();
+    Object version = query.version(snapshot);
+    return version == null
+        ? QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length)
+        : reader.cached(
+            query, version, () -> QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length));
+  }
+
+  /// Answers at once with what the caller may read now, or with the reason why it may not.
+  private void repeat() {
+    blocks = false;
+    mayBeForwarded = false;
+    envelope.hasRefreshedToken = false;
+    gateway.serve(this);
+  }
+
+  @Override
+  void fail(RuntimeException failure) {
+    reader.fail(failure);
+  }
+
+  /// Waits for a result, which it passes on only if the caller's permissions are still the same.
+  /// There may be very many, so it keeps its request only if these can change.
+  ///
+  /// Threading: thread-safe; guarded by its own lock, which is not held while the reader is called.
+  private static final class Wait<R> implements Waiter<R>, ParkedQuery, Runnable {
+    private final Reader<R> reader;
+    private final Executor executor;
+    private final Freshness freshness;
+    private final @Nullable ReadRequest<?, R> request;
+    private final @Nullable Caller caller;
+    private volatile ParkedQuery query = ParkedQuery.ANSWERED;
+    private @Nullable Future<?> timer;
+    private Timers.@Nullable Scheduled otherTimer;
+    private @Nullable TokenWatch permissions;
+    private boolean ended;
+
+    Wait(ReadRequest<?, R> request, Caller caller) {
+      reader = request.reader;
+      executor = request.envelope.executor;
+      freshness = Objects.requireNonNull(request.freshness);
+      boolean hasToken = !caller.accessor().isEmpty();
+      this.request = hasToken ? request : null;
+      this.caller = hasToken ? caller : null;
+    }
+
+    void start(ParkedQuery started, ReadRequest<?, R> of) {
+      query = started;
+      synchronized (this) {
+        if (ended) {
+          return;
+        }
+        long nanos = of.options.waitNanos();
+        if (of.blocks && executor instanceof ScheduledExecutorService loop) {
+          timer = loop.schedule(this, nanos, TimeUnit.NANOSECONDS); // saves a change of threads
+        } else if (of.blocks) {
+          otherTimer =
+              of.gateway
+                  .engine()
+                  .timers()
+                  .after(Duration.ofNanos(nanos), () -> executor.execute(this));
+        }
+      }
+      reader.waiting(this);
+      if (of.blocks && caller != null) {
+        keep(TokenWatch.start(of.envelope, this::repeat));
+      }
+    }
+
+    private synchronized void keep(TokenWatch watch) {
+      permissions = watch;
+      if (ended) {
+        watch.cancel();
+      }
+    }
+
+    /// Returns true for the one caller that ends the wait.
+    private synchronized boolean end() {
+      if (timer != null) {
+        timer.cancel(false);
+      }
+      if (otherTimer != null) {
+        otherTimer.cancel();
+      }
+      if (permissions != null) {
+        permissions.cancel();
+      }
+      boolean first = !ended;
+      ended = true;
+      return first;
+    }
+
+    private void repeat() {
+      if (end()) {
+        query.cancel();
+        Objects.requireNonNull(request).repeat();
+      }
+    }
+
+    @Override
+    public void answer(Indexed<R> result) {
+      if (caller != null && caller.unchanged().isEmpty()) {
+        repeat();
+      } else if (end()) {
+        reader.answer(result, freshness);
+      }
+    }
+
+    @Override
+    public void fail(RuntimeException failure) {
+      if (end()) {
+        reader.fail(failure);
+      }
+    }
+
+    @Override
+    public Executor executor() {
+      return executor;
+    }
+
+    /// The time of a blocking query is up.
+    @Override
+    public void run() {
+      expire();
+    }
+
+    @Override
+    public void expire() {
+      query.expire();
+    }
+
+    @Override
+    public void cancel() {
+      if (request != null) {
+        request.cancelled = true;
+      }
+      if (end()) {
+        query.cancel();
+      }
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package org.consulkv.server.engine.gateway;
+
+import java.util.function.Supplier;
+import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.state.Indexed;
+
+/// Receives the result of a read. Exactly one of `answer` and `fail` is called, unless the request
+/// is forwarded or its wait cancelled. There may be very many, so each should use little memory.
+///
+/// Threading: the thread that started the read, or later the executor of its [Envelope].
+public interface Reader<R> {
+  void answer(Indexed<R> result, Freshness freshness);
+
+  void fail(RuntimeException failure);
+
+  /// Reports that the read waits for a change or for a thread. A later call replaces the handle.
+  void waiting(ParkedQuery wait);
+
+  /// Lets a front end keep the encoded results of reads that have a [Read#version].
+  ///
+  /// @param query equal for reads with equal results
+  /// @param version the same object as long as the result is the same
+  default Indexed<R> cached(Object query, Object version, Supplier<Indexed<R>> evaluation) {
+    return evaluation.get();
+  }
+}

@@ -1,0 +1,51 @@
+package org.consulkv.server.engine.log;
+
+import java.time.Duration;
+import org.consulkv.server.engine.error.UnusableStateException;
+
+/// Facts about this server's copy of the state, without access to its contents (ADR 0612).
+///
+/// Threading: thread-safe, and cheap enough for every request.
+public interface ReplicaStatus {
+  boolean leads();
+
+  /// Whether this server is a sick follower that knows a leader.
+  boolean prefersLeader();
+
+  /// Whether the state is neither empty nor wrong because of damage.
+  boolean hasValidState();
+
+  /// Whether even stale reads belong on another server.
+  boolean needsOtherServer();
+
+  /// The error for a request that [#needsOtherServer]. It omits the detail of the condition,
+  /// because the caller may not be authenticated.
+  UnusableStateException refusal();
+
+  /// The values of the headers `X-Consul-KnownLeader` and `X-Consul-LastContact`.
+  Contact contact();
+
+  /// The index of the state.
+  long index();
+
+  /// The index of the last restore of a snapshot.
+  long restoreIndex();
+
+  /// Changes whenever the state is replaced as a whole.
+  long generation();
+
+  /// When this server last heard from the leader.
+  ///
+  /// @param last time since then; zero on the leader
+  record Contact(boolean knownLeader, Duration last) {
+    /// For client agents, which have no state that could be behind.
+    public static final Contact NONE = new Contact(false, Duration.ZERO);
+
+    static final Contact LEADER = new Contact(true, Duration.ZERO);
+
+    /// Whether the values are those of a leader, which most responses have.
+    public boolean isCurrent() {
+      return knownLeader && last.isZero();
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package org.consulkv.server.engine.operation;
+
+import org.consulkv.server.engine.blocking.BlockingQuery;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
+
+/// An authorized read, with the permissions that filter its result and the encoder of what remains.
+/// Equal instances have equal results.
+///
+/// @param restriction null for all callers that get the whole result, so that they share it
+record FilteredQuery<T, R>(
+    Read<T> read, @Nullable Authorizer restriction, ResultEncoder<T, R> encoder, Engine engine)
+    implements BlockingQuery<R> {
+  @Override
+  @SuppressWarnings("ReferenceEquality") // a filter returns the same object if it removes nothing
+  public Indexed<R> evaluate(Snapshot snapshot, WatchSet watches) {
+    ResultFilter<T> filter = read.filter();
+    Authorizer rules = restriction == null ? Authorizer.UNRESTRICTED : restriction;
+    var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, engine);
+    Indexed<T> found = read.evaluate(context);
+    T kept = restriction == null ? found.value() : filter.keep().apply(rules, found.value());
+    boolean filtered = context.hasHidden() || (kept != found.value() && encoder.reportsRemoval());
+    return new Indexed<>(found.index(), encoder.encode(kept, filtered));
+  }
+
+  @Override
+  public @Nullable Object version(Snapshot snapshot) {
+    return read.version(snapshot);
+  }
+}
