@@ -23,4 +23,10 @@ public record CallerId(Kind kind, String name) {
   public static CallerId ofToken(String accessor) {
     return new CallerId(Kind.TOKEN, accessor);
   }
+
+  /// Returns the caller's second share, for heartbeats, sessions and the operator's requests. They
+  /// do not wait behind its other requests, and a flood of them takes only this share.
+  public CallerId reserve() {
+    return kind == Kind.SYSTEM ? this : new CallerId(kind, name + " (reserve)");
+  }
 }
