@@ -53,6 +53,25 @@ class StalledUploadTest {
   }
 
   @Test
+  void stalledSyncsOfOneTokenDoNotDelayThoseOfAnother() throws IOException {
+    String secret = "5f1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11";
+    try (RawClient client = agents.toClientAgent()) {
+      String policy = "{'Name':'one','Rules':'key \\'p/a\\' { policy = \\'write\\' }'}";
+      String token = "{'SecretID':'" + secret + "','Policies':[{'Name':'one'}]}";
+      assertThat(put(client, "/v1/acl/policy" + TOKEN, policy)).isEqualTo(200);
+      assertThat(put(client, "/v1/acl/token" + TOKEN, token)).isEqualTo(200);
+      assertThat(put(client, "/v1/kv-sync/p/?token=" + secret, "{}")).isEqualTo(200);
+      stall("/v1/kv-sync/p/?token=" + secret);
+      assertThat(put(client, "/v1/kv/a" + TOKEN, "")).isEqualTo(200);
+      assertThat(put(client, "/v1/kv-sync/p/" + TOKEN, "{}")).isEqualTo(200);
+    }
+  }
+
+  private static int put(RawClient client, String target, String json) throws IOException {
+    return client.put(target, json.replace('\'', '"')).answer().status();
+  }
+
+  @Test
   void syncsDelayNeitherLongResponsesNorRestores() throws IOException {
     stall("/v1/kv-sync/p/" + TOKEN);
     try (RawClient client = agents.toClientAgent()) {

@@ -16,11 +16,11 @@ import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.Turns;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -57,11 +57,11 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   private final RpcMethods methods;
   private final Optional<RpcTls> tls;
   private final RpcLimits limits;
-  private final Semaphore streams;
+  private final Turns streams;
   private @Nullable Future<?> timeout;
 
   private ConnectionProtocolDetector(
-      RpcMethods methods, Optional<RpcTls> tls, RpcLimits limits, Semaphore streams) {
+      RpcMethods methods, Optional<RpcTls> tls, RpcLimits limits, Turns streams) {
     this.tls = tls;
     this.methods = methods;
     this.limits = limits;
@@ -76,7 +76,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
       RpcMethods methods,
       Optional<RpcTls> tls,
       RpcLimits limits,
-      Semaphore streams) {
+      Turns streams) {
     pipeline.addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     if (methods.otherProtocol().orElse(null) instanceof ForeignProtocol other) {
       pipeline.addLast(

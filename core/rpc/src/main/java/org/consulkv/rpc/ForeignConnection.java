@@ -5,8 +5,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLEngine;
+import org.consulkv.limits.turns.Turns;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
@@ -20,12 +20,12 @@ public final class ForeignConnection {
   private final ChannelPipeline pipeline;
   private final Optional<RpcTls> tls;
   private final RpcLimits limits;
-  private final Semaphore streams;
+  private final Turns streams;
   private boolean anonymous;
 
   /// @param streams one permit per stream that may be open
   public ForeignConnection(
-      ChannelPipeline pipeline, Optional<RpcTls> tls, RpcLimits limits, Semaphore streams) {
+      ChannelPipeline pipeline, Optional<RpcTls> tls, RpcLimits limits, Turns streams) {
     this.pipeline = pipeline;
     this.tls = tls;
     this.limits = limits;

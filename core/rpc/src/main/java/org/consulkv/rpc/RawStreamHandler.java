@@ -12,10 +12,13 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +34,14 @@ final class RawStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private final RpcStreamHandler handler;
   private final RpcStreamHandler refusal;
-  private final Semaphore streams;
+  private final Turns streams;
   private final RpcPeer peer;
   private final CompletableFuture<Void> requestEnded = new CompletableFuture<>();
   private @Nullable RequestStream request;
   private @Nullable ResponseStream response;
 
   RawStreamHandler(
-      RpcStreamHandler handler, RpcStreamHandler refusal, Semaphore streams, RpcPeer peer) {
+      RpcStreamHandler handler, RpcStreamHandler refusal, Turns streams, RpcPeer peer) {
     this.handler = handler;
     this.refusal = refusal;
     this.streams = streams;
@@ -73,11 +76,11 @@ final class RawStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void run(Channel channel, RequestStream in, ResponseStream out) {
-    boolean admitted = streams.tryAcquire();
+    Optional<Turns.Slot> slot = admit();
     try {
       var _ =
           peer.calls(() -> {
-            (admitted ? handler : refusal).answer(in, out);
+            (slot.isPresent() ? handler : refusal).answer(in, out);
             return true;
           });
       onEventLoop(channel, () -> finish(channel, in));
@@ -88,9 +91,15 @@ final class RawStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
           .log("RPC stream failed");
       onEventLoop(channel, () -> reset(channel));
     } finally {
-      if (admitted) {
-        streams.release();
-      }
+      slot.ifPresent(Turns.Slot::close);
+    }
+  }
+
+  private Optional<Turns.Slot> admit() {
+    try {
+      return Optional.of(streams.await(CallerId.ofAddress(peer.ip())));
+    } catch (RpcException _) {
+      return Optional.empty(); // the handler for refusals reports it in the caller's protocol
     }
   }
 

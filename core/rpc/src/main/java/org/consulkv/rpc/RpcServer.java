@@ -16,11 +16,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.consulkv.limits.connections.ConnectionsByAddress;
+import org.consulkv.limits.turns.Turns;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,7 @@ public final class RpcServer implements AutoCloseable {
         SocketTransport.best()
             .loops("rpc-server", Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4));
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    Semaphore streams = new Semaphore(limits.streams());
+    Turns streams = ServerStreamHandler.slots(limits.streams());
     AtomicInteger open = new AtomicInteger();
     ConnectionsByAddress callers = new ConnectionsByAddress(limits.connectionsPerAddress());
     ChannelFuture binding =

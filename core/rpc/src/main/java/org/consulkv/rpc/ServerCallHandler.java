@@ -86,7 +86,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   /// TLS keeps a connection open for seconds if the caller does not read.
   private final AtomicBoolean closingForMemory = new AtomicBoolean();
 
-  private int running;
+  private final RunningCalls running = new RunningCalls();
   private long busyNanos;
   private boolean answering;
   private boolean heartbeatScheduled;
@@ -233,7 +233,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     }
     int maxRunning = maxRunning();
     while (!queued.isEmpty()
-        && running < maxRunning
+        && running.count() < maxRunning
         && busyNanos < SLICE_NANOS
         && context.channel().isWritable()) {
       Map.Entry<Long, Request> next = queued.pollFirstEntry();
@@ -249,8 +249,12 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                 .schedule(AsyncErrors.reporting(() -> nextTurn(context)), 0, TimeUnit.NANOSECONDS);
       }
     }
-    // Running calls may take seconds, and the caller's cancellations should arrive meanwhile.
-    boolean reads = queued.isEmpty() || (running >= maxRunning && queued.size() < MAX_QUEUED);
+    boolean heldUp = !queued.isEmpty() && running.count() >= maxRunning;
+    if (heldUp) {
+      running.holdUpOthers(context.executor(), () -> answerQueued(context));
+    }
+    // The caller's cancellations should arrive while calls are held up.
+    boolean reads = queued.isEmpty() || (heldUp && queued.size() < MAX_QUEUED);
     InputPacer.setReading(context, reads && context.channel().isWritable());
     if (queued.size() >= MAX_QUEUED && !heartbeatScheduled) {
       scheduleHeartbeat(context);
@@ -324,12 +328,12 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     if (allowance != null) {
       var _ = answer.whenComplete((_, _) -> allowance.end());
       if (answer instanceof RunningCall shared) {
-        running++;
+        int generation = running.begin();
         shared.whenIdle(() ->
             onEventLoop(
                 context,
                 () -> {
-                  running--;
+                  running.end(generation);
                   answerQueued(context);
                 }));
       }

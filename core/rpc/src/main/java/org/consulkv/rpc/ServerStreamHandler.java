@@ -8,9 +8,12 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -30,8 +33,11 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private static final byte[] NO_BYTES = {};
   private static final int HEARTBEAT_INTERVAL_SECONDS = 3;
 
+  /// Short, because the caller can try another server.
+  private static final Duration MAX_WAIT = Duration.ofMillis(250);
+
   private final RpcMethods methods;
-  private final Semaphore streams;
+  private final Turns streams;
   private final CallerRole caller;
   private final RpcPeer peer;
   private @Nullable RequestStream request;
@@ -40,7 +46,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private boolean requestEnded;
   private boolean responseEnded;
 
-  ServerStreamHandler(RpcMethods methods, Semaphore streams, CallerRole caller, RpcPeer peer) {
+  ServerStreamHandler(RpcMethods methods, Turns streams, CallerRole caller, RpcPeer peer) {
     this.peer = peer;
     this.caller = caller;
     this.methods = methods;
@@ -88,15 +94,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void run(
       ChannelHandlerContext context, String method, RequestStream in, ResponseStream out) {
-    boolean permitted = methods.permits(caller, method);
-    boolean admitted = permitted && streams.tryAcquire();
-    try {
-      if (!permitted) {
-        throw ServerCallHandler.refusal(caller, method);
-      }
-      if (!admitted) {
-        throw new RpcException(Reason.UNREACHABLE, "too many streams are open");
-      }
+    try (var _ = admit(method)) {
       RpcStreamHandler handler =
           methods.stream(method)
               .orElseThrow(() -> new RpcException(Reason.UNREACHABLE, "unknown method " + method));
@@ -114,11 +112,21 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
           new RpcException(
               Reason.LOST, "internal error, see the log of the agent that was called"));
     } finally {
-      if (admitted) {
-        streams.release();
-      }
       completeOnEventLoop(context, in);
     }
+  }
+
+  /// Returns the slots for the streams of one server, of which no address can take all.
+  static Turns slots(int count) {
+    Turns.Refusal refusal = _ -> new RpcException(Reason.UNREACHABLE, "too many streams are open");
+    return Turns.forHolding(count, QueueLimits.of(count, MAX_WAIT, refusal));
+  }
+
+  private Turns.Slot admit(String method) {
+    if (!methods.permits(caller, method)) {
+      throw ServerCallHandler.refusal(caller, method);
+    }
+    return streams.await(CallerId.ofAddress(peer.ip()));
   }
 
   private void completeOnEventLoop(ChannelHandlerContext context, RequestStream in) {

@@ -135,13 +135,12 @@ class CallLimitsTest {
   void stopsReadingWhileManyRequestsWaitAndSendsHeartbeats() {
     EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
     connection.freezeTime();
-    int count = ServerCallHandler.MAX_RUNNING + ServerCallHandler.MAX_QUEUED;
-    for (int number = 0; number < count; number++) {
-      call(connection, number, "run", 0);
-    }
-
-    assertThat(connection.config().isAutoRead()).isFalse();
+    int number = 0;
     for (int round = 0; round < 2; round++) {
+      while (connection.config().isAutoRead()) {
+        call(connection, number++, "run", 0);
+      }
+      assertThat(number - started.size()).isEqualTo(ServerCallHandler.MAX_QUEUED);
       connection.advanceTimeBy(1, TimeUnit.SECONDS);
       assertThat(answers(connection)).isNotEmpty();
     }
@@ -152,7 +151,23 @@ class CallLimitsTest {
     assertThat(connection.config().isAutoRead()).isTrue();
   }
 
+  @Test
+  void callsThatWaitForLongDoNotHoldUpTheOthersOfTheirAgent() {
+    EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
+    assertThat(startedOfMany(connection)).isEqualTo(ServerCallHandler.MAX_RUNNING);
+    assertThat(call(connection, 1000, "peer", 0)).isEmpty();
+    StringBuilder answered = new StringBuilder();
+    for (int round = 0; round < 2; round++) {
+      connection.advanceTimeBy(RunningCalls.MAX_MILLIS, TimeUnit.MILLISECONDS);
+      for (int turn = 0; turn < ServerCallHandler.MAX_RUNNING; turn++) {
+        answered.append(answers(connection));
+      }
+    }
+    assertThat(answered).endsWith("a:1");
+  }
+
   private int startedOfMany(EmbeddedChannel connection) {
+    connection.freezeTime();
     started.clear();
     for (int number = 0; number < 2 * ServerCallHandler.MAX_RUNNING; number++) {
       call(connection, number, "run", 0);
@@ -163,6 +178,7 @@ class CallLimitsTest {
   @Test
   void onlyAFewCallsRunAtATimeHoweverManyAreCancelled() {
     EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
+    connection.freezeTime();
     for (int number = 0; number < ServerCallHandler.MAX_RUNNING; number++) {
       call(connection, number, "run", 0);
       connection.writeInbound(Frame.empty(connection.alloc(), Frame.CANCEL, number));

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -59,7 +58,11 @@ class OptionalTlsHandlerTest {
     var tls = new RpcTls(SSLContext.getDefault(), verifyIncoming, true, null);
     EmbeddedChannel connection = new EmbeddedChannel();
     ConnectionProtocolDetector.accept(
-        connection.pipeline(), methods, Optional.of(tls), RpcLimits.DEFAULT, new Semaphore(1));
+        connection.pipeline(),
+        methods,
+        Optional.of(tls),
+        RpcLimits.DEFAULT,
+        ServerStreamHandler.slots(1));
     return connection;
   }
 

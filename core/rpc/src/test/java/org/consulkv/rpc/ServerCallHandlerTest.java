@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallerRole;
@@ -38,7 +37,11 @@ class ServerCallHandlerTest {
                 });
     EmbeddedChannel connection = new EmbeddedChannel();
     ConnectionProtocolDetector.accept(
-        connection.pipeline(), methods, Optional.empty(), RpcLimits.DEFAULT, new Semaphore(1));
+        connection.pipeline(),
+        methods,
+        Optional.empty(),
+        RpcLimits.DEFAULT,
+        ServerStreamHandler.slots(1));
     ByteBuf malformed = Unpooled.buffer().writeInt(1).writeByte(Frame.REQUEST);
 
     connection.writeInbound(
@@ -60,7 +63,11 @@ class ServerCallHandlerTest {
                 });
     EmbeddedChannel connection = new EmbeddedChannel();
     ConnectionProtocolDetector.accept(
-        connection.pipeline(), methods, Optional.empty(), RpcLimits.DEFAULT, new Semaphore(1));
+        connection.pipeline(),
+        methods,
+        Optional.empty(),
+        RpcLimits.DEFAULT,
+        ServerStreamHandler.slots(1));
 
     connection.writeInbound(Unpooled.wrappedBuffer(Frame.preface(Frame.CALLS), call(1, "")));
 

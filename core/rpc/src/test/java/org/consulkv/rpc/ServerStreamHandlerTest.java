@@ -7,7 +7,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
@@ -23,7 +22,11 @@ class ServerStreamHandlerTest {
   private void accept(RpcMethods methods) {
     connection.freezeTime();
     ConnectionProtocolDetector.accept(
-        connection.pipeline(), methods, Optional.empty(), RpcLimits.DEFAULT, new Semaphore(1));
+        connection.pipeline(),
+        methods,
+        Optional.empty(),
+        RpcLimits.DEFAULT,
+        ServerStreamHandler.slots(1));
     connection.writeInbound(Frame.preface(Frame.STREAM));
   }
 

@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
@@ -35,6 +37,7 @@ import org.consulkv.server.engine.gateway.CallExecutor;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.CommandQueue;
 import org.consulkv.server.engine.log.CommandStamper;
 import org.consulkv.server.engine.log.LeaderRetry;
 import org.consulkv.server.engine.log.LocalReplica;
@@ -118,7 +121,9 @@ public final class Server implements AutoCloseable {
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
     var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());
     store.observeClock(stamper::observe);
-    writes = new CommandProposer(log, store::snapshot, memory, upgrade, stamper, leaderWait);
+    var queue =
+        new CommandQueue(log::propose, new Account(HeapShare.LOG_QUEUE.bytes()), clock, timers);
+    writes = new CommandProposer(log, queue, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(
             reads::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());

@@ -17,7 +17,8 @@ public final class ConsulException extends RuntimeException {
     INTERRUPTED,
     /// The token is unknown or lacks a permission: status 401 or 403.
     DENIED,
-    /// The agent refused the request with another status below 500.
+    /// The agent refused the request with another status below 500. After status 429, nothing was
+    /// changed, and the request may be repeated a second later.
     REFUSED,
     /// Status 500 or above, for example without a leader. A write may have been applied.
     SERVER_ERROR,

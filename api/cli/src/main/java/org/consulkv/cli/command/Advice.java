@@ -84,7 +84,9 @@ public final class Advice {
     } else if (says(failure, "No such ACL role")) {
       return List.of("\"consul acl role list\" shows the roles that exist.");
     } else if (failure.status() == 429) {
-      return List.of("The agent limits requests. Try again later, or raise its \"limits\".");
+      return List.of(
+          "This caller has exceeded its share or a limit. Send fewer requests at once, or try again"
+              + " later.");
     } else if (failure.status() > 501 || says(failure, "rpc error", "timed out", "leadership")) {
       return List.of("The cluster could not complete the request.", DOCTOR);
     }

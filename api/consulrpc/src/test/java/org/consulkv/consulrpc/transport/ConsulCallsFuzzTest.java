@@ -6,11 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
@@ -20,6 +20,8 @@ import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.consulrpc.wire.WireEncoder;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.CallMessage;
@@ -73,7 +75,15 @@ public class ConsulCallsFuzzTest extends FuzzTarget {
     var channel = new EmbeddedChannel();
     var connection =
         new ForeignConnection(
-            channel.pipeline(), Optional.empty(), RpcLimits.DEFAULT, new Semaphore(0));
+            channel.pipeline(),
+            Optional.empty(),
+            RpcLimits.DEFAULT,
+            Turns.forHolding(
+                0,
+                QueueLimits.of(
+                    1,
+                    Duration.ZERO,
+                    _ -> new RpcException(RpcException.Reason.UNREACHABLE, "no streams"))));
     channel
         .pipeline()
         .addLast(codec.apply(new CallFormat(new RpcMethods(), Set.of("KVS."), connection)));

@@ -16,18 +16,21 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.CallMessage;
 import org.consulkv.rpc.ForeignConnection;
@@ -66,7 +69,15 @@ class YamuxCodecTest {
     methods.accepting(1 << 20).on("Test.Echo", CompletableFuture::completedFuture);
     var connection =
         new ForeignConnection(
-            channel.pipeline(), Optional.empty(), RpcLimits.DEFAULT, new Semaphore(0));
+            channel.pipeline(),
+            Optional.empty(),
+            RpcLimits.DEFAULT,
+            Turns.forHolding(
+                0,
+                QueueLimits.of(
+                    1,
+                    Duration.ZERO,
+                    _ -> new RpcException(RpcException.Reason.UNREACHABLE, "no streams"))));
     assertThat(new ConsulProtocol(methods, (_, _, _) -> {}, (_, _) -> {}).accept(4, connection))
         .isTrue();
     assertThat(send(new Frame(WINDOW_UPDATE, SYN, 1, 0)))

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,12 +18,19 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
+import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.rpc.RpcServer;
+import org.consulkv.server.engine.error.Overload;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +43,23 @@ public final class ForwardedRequestHandler {
   /// Room for the fields that a forwarding agent adds to the head of a request.
   private static final int ORIGIN_BYTES = 8 << 10;
 
+  /// The requests that may be queued on the event loops. Further ones take turns by their agent.
+  private static final int MAX_QUEUED = 64;
+
+  /// So many bytes of a body take about as long as a short request.
+  private static final int BYTES_PER_SLOT = 16 << 10;
+
+  private static final int MAX_WAITING = 32_768;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  /// The requests that do not wait behind the others of their agent.
+  private static final String[] URGENT = {
+    "/v1/session/renew/", "/v1/kv-heartbeat/", "/v1/kv-renew/", "/v1/operator/", "/v1/status/"
+  };
+
+  private final Turns turns =
+      Turns.forWork(
+          MAX_QUEUED, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("forwarded requests")));
   private final long maxHeadBytes;
   private final Dispatcher api;
   private final Supplier<EventLoop> loops;
@@ -81,11 +106,36 @@ public final class ForwardedRequestHandler {
     RequestHandler call = open(request);
     Optional<EventLoop> ofFollower = loopOfFollower(request);
     EventLoop loop = ofFollower.orElseGet(loops);
-    Executor executor =
-        ofFollower.isPresent() ? loop : executors.computeIfAbsent(loop, YieldingExecutor::new);
     var exchange = new ForwardedExchange(request, loop, readYourWrites, gate);
-    executor.execute(() -> handle(call, exchange));
+    if (ofFollower.isPresent()) {
+      loop.execute(() -> handle(call, exchange));
+    } else {
+      Executor executor = executors.computeIfAbsent(loop, YieldingExecutor::new);
+      int bytes = encoded.length();
+      AsyncErrors.whenDone(
+          turns.run(
+              shareOf(request),
+              1 + bytes / BYTES_PER_SLOT,
+              bytes,
+              () -> CompletableFuture.runAsync(() -> handle(call, exchange), executor)),
+          (_, failure) -> {
+            if (failure != null) {
+              exchange.send(ApiErrors.response(failure));
+            }
+          });
+    }
     return exchange.answer();
+  }
+
+  /// The token is not resolved yet, so the request counts for the agent that has sent it.
+  private static CallerId shareOf(ForwardedRequest request) {
+    CallerId agent = request.origin().address(RpcPeer.current());
+    for (String path : URGENT) {
+      if (request.target().startsWith(path)) {
+        return agent.reserve();
+      }
+    }
+    return agent;
   }
 
   /// Requests of a follower to its leader stay on the event loop of their connection. That saves

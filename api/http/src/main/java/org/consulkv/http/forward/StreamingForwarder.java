@@ -5,23 +5,27 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.Overload;
 
 /// Forwards requests with a long body or response as streams. Each uses its own connection to the
-/// other agent, so their number is limited; further requests wait.
+/// other agent, so their number is limited; further requests wait, and their callers take turns.
 ///
 /// A client decides how long its upload takes. So uploads do not share the limit of long responses,
 /// nor that of another route, and those that may be denied have one of their own.
@@ -31,8 +35,12 @@ final class StreamingForwarder {
   /// With the uploads, well below the number of connections that a server accepts from one address.
   private static final int MAX_RESPONSES = 32;
 
-  /// For each route.
-  private static final int MAX_UPLOADS = 8;
+  /// For each route. One caller gets half of them.
+  private static final int MAX_UPLOADS = 16;
+
+  private static final int MAX_UNVERIFIED_UPLOADS = 8;
+  private static final int MAX_WAITING = 4096;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   /// Largest response to an upload, which is a short message.
   private static final int MESSAGE_BYTES = 1 << 20;
@@ -40,9 +48,11 @@ final class StreamingForwarder {
   private final Router router;
   private final ReadYourWrites readYourWrites;
   private final Executor mayBlock;
-  private final Semaphore responses = new Semaphore(MAX_RESPONSES, true);
-  private final Semaphore unverifiedUploads = new Semaphore(MAX_UPLOADS, true);
-  private final Map<String, Semaphore> uploadsByRoute = new ConcurrentHashMap<>();
+  private final QueueLimits queue =
+      QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("uploads and long responses"));
+  private final Turns responses = Turns.forHolding(MAX_RESPONSES, queue);
+  private final Turns unverifiedUploads = Turns.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
+  private final Map<String, Turns> uploadsByRoute = new ConcurrentHashMap<>();
 
   StreamingForwarder(Router router, ReadYourWrites readYourWrites, Executor mayBlock) {
     this.readYourWrites = readYourWrites;
@@ -59,25 +69,28 @@ final class StreamingForwarder {
             ? new SequenceInputStream(known, request.exchange().bodyStream())
             : known;
     request.follow(
-        permitsFor(request),
-        permits -> mayBlock.execute(() -> relay(request, place, whole, permits)));
+        slotsFor(request).thenCombine(RequestBudget.callerId(request), Waiting::new),
+        waiting -> mayBlock.execute(() -> relay(request, place, whole, waiting)));
   }
 
-  private CompletableFuture<Semaphore> permitsFor(ApiRequest request) {
+  private record Waiting(Turns slots, CallerId caller) {}
+
+  private CompletableFuture<Turns> slotsFor(ApiRequest request) {
     if (!request.streamsBody()) {
       return CompletableFuture.completedFuture(responses);
     }
-    Semaphore uploads =
+    Turns uploads =
         uploadsByRoute.computeIfAbsent(
-            request.route().path(), _ -> new Semaphore(MAX_UPLOADS, true));
+            request.route().path(), _ -> Turns.forHolding(MAX_UPLOADS, queue));
     return RequestBudget.passesGuard(request)
         .thenApply(passes -> passes ? uploads : unverifiedUploads);
   }
 
   /// @param whole the request with its body; repeatable unless the body is streamed
-  private void relay(ApiRequest request, Destination place, InputStream whole, Semaphore permits) {
+  private void relay(ApiRequest request, Destination place, InputStream whole, Waiting waiting) {
     try (whole) {
-      StreamedResponse answer = new StreamedResponse(place, whole, permits);
+      StreamedResponse answer =
+          new StreamedResponse(place, whole, waiting.slots().await(waiting.caller()));
       try {
         request.send(answer.reply(request, place));
       } catch (IOException | RuntimeException e) {
@@ -97,17 +110,16 @@ final class StreamingForwarder {
 
   /// The other agent's response, which is relayed while it arrives.
   private final class StreamedResponse implements Response.LongBody {
-    private final Semaphore permits;
+    private final Turns.Slot slot;
     private final InputStream in;
     private boolean closed;
 
-    StreamedResponse(Destination place, InputStream whole, Semaphore permits) throws IOException {
-      this.permits = permits;
-      permits.acquireUninterruptibly();
+    StreamedResponse(Destination place, InputStream whole, Turns.Slot slot) throws IOException {
+      this.slot = slot;
       try {
         in = router.exchange(place, ApiCalls.API_STREAM.name(), whole);
       } catch (IOException | RuntimeException e) {
-        permits.release();
+        slot.close();
         throw e;
       }
     }
@@ -136,7 +148,7 @@ final class StreamingForwarder {
     public void close() throws IOException {
       if (!closed) {
         closed = true;
-        permits.release();
+        slot.close();
         in.close();
       }
     }

@@ -79,6 +79,7 @@ public final class Api {
         route.has(Route.Trait.UNKNOWN_TOKEN_IS_500)
             && AclResolver.NOT_FOUND.equals(error.getMessage());
     Response reply = reply(isServerError ? 500 : ApiErrors.status(error.kind()), settings);
+    ApiErrors.addRetryAfter(reply, error);
     if (route.has(Route.Trait.ERRORS_CARRY_META)
         && error.kind() != ErrorKind.BAD_REQUEST
         && method.equals("GET")) {

@@ -1,6 +1,7 @@
 package org.consulkv.http.route;
 
 import java.util.concurrent.CompletionException;
+import org.consulkv.http.listener.Response;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -41,6 +42,21 @@ public final class ApiErrors {
     return problem.reason() == LogException.Reason.NO_LEADER
         ? "No cluster leader"
         : String.valueOf(problem.getMessage());
+  }
+
+  /// The response to a request that is refused before it reaches its route.
+  public static Response response(Throwable problem) {
+    ApiException error = asApi(problem);
+    Response reply = Response.text(status(error.kind()), String.valueOf(error.getMessage()));
+    addRetryAfter(reply, error);
+    return reply;
+  }
+
+  /// Limits count per second, and a caller's share is free again when its own requests have ended.
+  static void addRetryAfter(Response reply, ApiException error) {
+    if (error.kind() == ErrorKind.TOO_MANY_REQUESTS) {
+      reply.header(Headers.RETRY_AFTER, 1);
+    }
   }
 
   /// The HTTP status of each kind of error.

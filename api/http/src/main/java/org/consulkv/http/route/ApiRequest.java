@@ -15,7 +15,6 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
-import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
@@ -151,7 +150,7 @@ public final class ApiRequest implements Admission {
     boolean isEnabled = api.access().isEnabled();
     usesToken = guarded && isEnabled && guard().kind() != Guard.Kind.OPEN;
     Envelope made =
-        Envelope.of(effectiveToken(), CallerId.ofAddress(clientIp()), exchange().loop())
+        Envelope.of(effectiveToken(), RequestOrigin.addressOf(this), exchange().loop())
             .auditedBy(audit())
             .forwardedBy(api.forwarder().of(this))
             .addressedTo(datacenter())

@@ -22,6 +22,7 @@ public final class Headers {
 
   public static final HeaderName FENCE = HeaderName.of("X-Consul-Fence");
   public static final HeaderName IGNORED_PARAMETERS = HeaderName.of("X-Consul-Ignored-Parameters");
+  public static final HeaderName RETRY_AFTER = HeaderName.of("Retry-After");
   public static final HeaderName ALLOW = HeaderName.of("Allow");
   public static final HeaderName CONTENT_HASH = HeaderName.of("X-Consul-Contenthash");
   public static final HeaderName REASON = HeaderName.of("X-Consul-Reason");

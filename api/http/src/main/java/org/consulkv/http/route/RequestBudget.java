@@ -2,6 +2,7 @@ package org.consulkv.http.route;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.listener.HttpLimits;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
@@ -95,6 +96,20 @@ public final class RequestBudget {
     Api api = request.api();
     return request.placement() != Placement.AGENT
         && api.gateway().leavesDatacenter(request.datacenter(), api.forwarder().of(request));
+  }
+
+  /// Completes with the caller's identity before its request is forwarded, and never fails. A token
+  /// that this agent cannot resolve counts for its address.
+  public static CompletableFuture<CallerId> callerId(ApiRequest request) {
+    Authenticator access = request.api().access();
+    CallerId address = RequestOrigin.addressOf(request);
+    if (!access.isEnabled()) {
+      return CompletableFuture.completedFuture(address);
+    }
+    String secret = request.effectiveToken();
+    return hasAnyPermission(request)
+        .thenApply(_ -> access.authenticate(secret, AuditTrail.NONE).from(address).id())
+        .exceptionally(_ -> address); // the agent that executes the request reports the error
   }
 
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {

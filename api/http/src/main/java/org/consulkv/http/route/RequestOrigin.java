@@ -1,5 +1,7 @@
 package org.consulkv.http.route;
 
+import java.util.Optional;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.rpc.RpcPeer;
 
@@ -62,6 +64,28 @@ public record RequestOrigin(
         ? this
         : new RequestOrigin(
             claims.clientAgent(peer, node), client, settings, onlyLeader, hops, local);
+  }
+
+  /// Returns the share of a request while it has no token of its own.
+  public static CallerId addressOf(ApiRequest request) {
+    Optional<RequestOrigin> origin = request.origin();
+    return origin.isEmpty()
+        ? CallerId.ofAddress(request.clientIp())
+        : origin.get().address(request.exchange().peer());
+  }
+
+  /// Returns the share of a forwarded request without a token. A client agent could claim any
+  /// address for its client, so its own counts. A server's claim counts for its own clients, unless
+  /// it is the loopback address, which all machines have. Otherwise the first agent's name counts.
+  public CallerId address(RpcPeer peer) {
+    if (!peer.server()) {
+      return CallerId.ofAddress(peer.ip());
+    }
+    boolean local = client.isEmpty() || client.startsWith("127.") || client.equals("::1");
+    if (hops <= 1 && !local) {
+      return CallerId.ofAddress(client);
+    }
+    return CallerId.ofAddress(node.isEmpty() ? peer.ip() : node);
   }
 
   /// The same without the client, for a response that several clients share.

@@ -2,7 +2,8 @@ package org.consulkv.limits.turns;
 
 /// Identifies the caller whose share of a pool or queue a request uses. It contains no secret.
 ///
-/// @param name the IP address or the accessor; empty for a Unix socket, and for the agent itself
+/// @param name the accessor, the IP address, or the name of the agent that has forwarded the
+///   request; empty for a Unix socket, and for the agent itself
 public record CallerId(Kind kind, String name) {
   /// The agent's own work, such as the duties of the leader.
   public static final CallerId SYSTEM = new CallerId(Kind.SYSTEM, "");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -117,6 +118,17 @@ public final class Turns {
         };
     var _ = run(caller, hold).exceptionally(granted::completeExceptionally);
     return granted;
+  }
+
+  /// As [#acquire], for a thread that may block.
+  ///
+  /// @throws RuntimeException the [Refusal]
+  public Slot await(CallerId caller) {
+    try {
+      return acquire(caller).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException refusal ? refusal : e;
+    }
   }
 
   /// Returns an executor for the later steps of requests that another limit has admitted. Its tasks

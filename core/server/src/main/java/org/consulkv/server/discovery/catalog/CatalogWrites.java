@@ -80,7 +80,7 @@ public final class CatalogWrites {
           };
       CommandProposer writes = context.proposer();
       return (automatic ? writes.automatic() : writes)
-          .propose(command, CommandProposer.NO_AUTHOR, access.owners());
+          .propose(command, caller.id(), CommandProposer.NO_AUTHOR, access.owners());
     }
   }
 }

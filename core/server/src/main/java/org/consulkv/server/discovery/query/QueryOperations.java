@@ -137,7 +137,11 @@ public final class QueryOperations {
               Ownership name = Ownership.of(state, Ownership.Kind.QUERY, "", id.text());
               return context
                   .proposer()
-                  .propose(command.apply(stored), CommandProposer.NO_AUTHOR, List.of(name));
+                  .propose(
+                      command.apply(stored),
+                      context.caller().id(),
+                      CommandProposer.NO_AUTHOR,
+                      List.of(name));
             })
         .thenAccept(QueryOperations::requireApplied);
   }

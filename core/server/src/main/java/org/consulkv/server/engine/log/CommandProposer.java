@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;
@@ -31,45 +32,43 @@ public final class CommandProposer {
   private static final int MAX_ATTEMPTS = 8;
   private static final String PAUSED = "writes are paused for the switch to the servers of Consul";
 
-  private final ReplicatedLog<Outcome> log;
   private final Supplier<Snapshot> snapshots;
   private final MemoryGuard memory;
   private final StateUpgrade upgrade;
   private final CommandStamper stamper;
   private final LeaderRetry leaderWait;
   private final LeaderRetry withoutWaiting;
-  private final SlowCommands slow;
+  private final CommandQueue queue;
   private final boolean automatic;
   private final AtomicReference<@Nullable BooleanSupplier> paused;
 
   public CommandProposer(
       ReplicatedLog<Outcome> log,
+      CommandQueue queue,
       Supplier<Snapshot> snapshots,
       MemoryGuard memory,
       StateUpgrade upgrade,
       CommandStamper stamper,
       LeaderRetry leaderWait) {
-    this.log = log;
     this.snapshots = snapshots;
     this.memory = memory;
     this.upgrade = upgrade;
     this.stamper = stamper;
     this.leaderWait = leaderWait.unless(() -> othersLead(log));
     withoutWaiting = leaderWait.unless(() -> true);
-    slow = new SlowCommands();
+    this.queue = queue;
     automatic = false;
     paused = new AtomicReference<>();
   }
 
   private CommandProposer(CommandProposer other) {
-    log = other.log;
     snapshots = other.snapshots;
     memory = other.memory;
     upgrade = other.upgrade;
     stamper = other.stamper;
     leaderWait = other.leaderWait;
     withoutWaiting = other.withoutWaiting;
-    slow = other.slow;
+    queue = other.queue;
     automatic = true;
     paused = other.paused;
   }
@@ -91,21 +90,24 @@ public final class CommandProposer {
     return log.leader().filter(leader -> !leader.equals(log.status().id())).isPresent();
   }
 
-  /// Proposes a client's command. The future completes on the log's thread when the command is
-  /// durable and applied, or fails with an [ApiException].
+  /// Proposes a command in the server's own share: only for requests whose number another limit
+  /// bounds, or which must keep their order with those of [#proposeAsLeader].
   public CompletableFuture<Outcome> propose(Command command) {
-    return propose(command, NO_AUTHOR);
+    return propose(command, CallerId.SYSTEM);
   }
 
-  /// @param author returns the accessor of the caller's token; called at once if history is enabled
-  public CompletableFuture<Outcome> propose(Command command, Supplier<String> author) {
-    return propose(command, author, List.of());
+  /// Proposes a command in its caller's turn. The future completes on the log's thread when the
+  /// command is durable and applied, or fails with an [ApiException].
+  public CompletableFuture<Outcome> propose(Command command, CallerId caller) {
+    return propose(command, caller, NO_AUTHOR, List.of());
   }
 
   /// Proposes a command that is applied only if the entries still have these owners. Otherwise the
   /// outcome is [Outcome.OwnerChanged]; see [#untilOwnersHold].
+  ///
+  /// @param author returns the accessor of the caller's token; called at once if history is enabled
   public CompletableFuture<Outcome> propose(
-      Command command, Supplier<String> author, List<Ownership> owners) {
+      Command command, CallerId caller, Supplier<String> author, List<Ownership> owners) {
     Command logged = owners.isEmpty() ? command : new AuthorizedCommand(command, owners);
 
     BooleanSupplier pause = paused.get();
@@ -127,7 +129,7 @@ public final class CommandProposer {
       return CompletableFuture.failedFuture(refused);
     }
     CompletableFuture<Outcome> outcome =
-        submit(logged, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
+        submit(logged, caller, automatic ? CommandCodec.automatic(encoded) : encoded, leaderWait);
     memory.reserve(bytes, outcome);
     return pause == null ? outcome : outcome.thenApply(it -> unlessPaused(pause, it));
   }
@@ -184,12 +186,14 @@ public final class CommandProposer {
   /// next leader has to decide again.
   public CompletableFuture<Outcome> proposeAsLeader(Command command) {
     Bytes encoded = CommandCodec.encode(command, stamper.stamp(command, NO_AUTHOR));
-    return submit(command, CommandCodec.automatic(encoded), withoutWaiting);
+    return submit(command, CallerId.SYSTEM, CommandCodec.automatic(encoded), withoutWaiting);
   }
 
-  private CompletableFuture<Outcome> submit(Command command, Bytes encoded, LeaderRetry wait) {
-    Supplier<CompletableFuture<Outcome>> proposal =
-        () -> slow.inTurn(command, () -> log.propose(encoded));
+  private CompletableFuture<Outcome> submit(
+      Command command, CallerId caller, Bytes encoded, LeaderRetry wait) {
+    int cost = CommandCost.of(command, snapshots.get());
+    CallerId share = CommandCost.isUrgent(command) ? caller.reserve() : caller;
+    Supplier<CompletableFuture<Outcome>> proposal = () -> queue.propose(share, cost, encoded);
     return upgrade.isRequiredFor(command)
         ? requireStateVersion(command.requiredVersion()).thenCompose(_ -> wait.call(proposal))
         : wait.call(proposal);

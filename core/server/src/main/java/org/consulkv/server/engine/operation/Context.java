@@ -43,7 +43,7 @@ public final class Context {
   /// Proposes a command, which the history attributes to the caller.
   public CompletableFuture<Outcome> propose(Command command) {
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
-        grants -> engine.proposer.propose(command, caller::accessor, grants);
+        grants -> engine.proposer.propose(command, caller.id(), caller::accessor, grants);
     return propose
         .apply(List.of())
         .thenCompose(outcome ->

@@ -162,7 +162,7 @@ public final class KeyCheckOperations {
       return context
           .proposer()
           .automatic()
-          .propose(new ExtendedKvCommand.Report(node, changes))
+          .propose(new ExtendedKvCommand.Report(node, changes), context.caller().id())
           .thenAccept(_ -> {});
     }
 

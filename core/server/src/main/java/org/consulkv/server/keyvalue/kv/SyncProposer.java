@@ -1,13 +1,15 @@
 package org.consulkv.server.keyvalue.kv;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.kv.KvOutcome;
@@ -28,8 +30,12 @@ public final class SyncProposer {
   /// The number of a sync without staged parts.
   private static final long UNSTAGED = 0;
 
+  private static final int MAX_WAITING = 64;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
   private final RandomSource randomSource;
-  private final Lock turn = new ReentrantLock(true);
+  private final Turns turns =
+      Turns.forWork(1, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("syncs")));
   private volatile long running = UNSTAGED;
 
   public SyncProposer(RandomSource randomSource) {
@@ -46,14 +52,14 @@ public final class SyncProposer {
     if (parts.size() == 1) {
       return propose(context, sync, UNSTAGED, parts);
     }
-    turn.lock();
+    Turns.Slot turn = turns.await(context.caller().id());
     try {
       long upload = 1 + randomSource.below(Long.MAX_VALUE);
       running = upload;
       return propose(context, sync, upload, parts);
     } finally {
       running = UNSTAGED;
-      turn.unlock();
+      turn.close();
     }
   }
 

@@ -41,7 +41,7 @@ public final class SessionOperations {
     public CompletableFuture<SessionId> run(Context context) {
       AuditTrail audit = context.caller().audit();
       return sessions
-          .create(session)
+          .create(session, context.caller().id())
           .thenApply(id -> {
             audit.concerns(() -> List.of("node:" + session.node(), "session:" + id.text()));
             return id;
@@ -64,7 +64,7 @@ public final class SessionOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      return sessions.destroy(id);
+      return sessions.destroy(id, context.caller().id());
     }
   }
 

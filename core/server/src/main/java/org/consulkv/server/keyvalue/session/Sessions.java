@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -62,7 +63,7 @@ public final class Sessions {
   /// Creates a session. Its TTL starts when the command has been applied.
   ///
   /// @return the id; fails with an [ApiException]
-  public CompletableFuture<SessionId> create(NewSession request) {
+  public CompletableFuture<SessionId> create(NewSession request, CallerId caller) {
     Session session;
     try {
       session = SessionValidator.check(request, unusedId(), minTtl);
@@ -70,7 +71,7 @@ public final class Sessions {
       return CompletableFuture.failedFuture(refused);
     }
     return writes
-        .propose(new SessionCommand.Create(session))
+        .propose(new SessionCommand.Create(session), caller)
         .thenApply(outcome -> {
           expect(outcome, SessionOutcome.Created.class);
           restart(session);
@@ -81,13 +82,14 @@ public final class Sessions {
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
   ///
   /// @param id as the client wrote it
-  public CompletableFuture<Void> destroy(String id) {
+  public CompletableFuture<Void> destroy(String id, CallerId caller) {
     Optional<SessionId> parsed = SessionId.parse(id);
     if (parsed.isEmpty()) {
       return CompletableFuture.failedFuture(
           new ApiException(ErrorKind.REFUSED, "apply failed: " + SessionId.MALFORMED));
     }
-    return destroy(parsed.get());
+    return destroyed(
+        parsed.get(), writes.propose(new SessionCommand.Destroy(parsed.get()), caller));
   }
 
   /// Restarts the TTL of a session. Call it on the leader, after a read barrier.
@@ -154,10 +156,6 @@ public final class Sessions {
   /// Removes the timer of a session that does not exist any more.
   public void ended(SessionId id) {
     timers.stop(id);
-  }
-
-  private CompletableFuture<Void> destroy(SessionId id) {
-    return destroyed(id, writes.propose(new SessionCommand.Destroy(id)));
   }
 
   /// Destroys a session whose TTL has expired.

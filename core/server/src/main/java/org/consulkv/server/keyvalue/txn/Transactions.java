@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
@@ -68,13 +69,13 @@ public final class Transactions {
   ///
   /// @param author returns the accessor of the caller's token, for the history
   public CompletableFuture<TxnOutcome> write(
-      Authorizer caller, TxnCommand transaction, Supplier<String> author) {
-    return CommandProposer.untilOwnersHold(() -> propose(caller, transaction, author))
+      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<String> author) {
+    return CommandProposer.untilOwnersHold(() -> propose(caller, transaction, id, author))
         .thenApply(Transactions::outcome);
   }
 
   private CompletableFuture<Outcome> propose(
-      Authorizer caller, TxnCommand transaction, Supplier<String> author) {
+      Authorizer caller, TxnCommand transaction, CallerId id, Supplier<String> author) {
     var permissions = new TxnPermissions(caller, state.get(), probes);
     List<Failure> denied = permissions.denied(transaction);
     List<Failure> refused = denied.isEmpty() ? refused(transaction) : denied;
@@ -86,6 +87,7 @@ public final class Transactions {
         grants ->
             writes.propose(
                 confined,
+                id,
                 author,
                 Stream.concat(permissions.owners().stream(), grants.stream()).toList());
     return propose

@@ -54,7 +54,7 @@ public final class TxnOperations {
                     ? transactions.read(context.snapshot(), transaction)
                     : new TxnOutcome.RolledBack(denied));
       } else {
-        outcome = transactions.write(rules, transaction, caller::accessor);
+        outcome = transactions.write(rules, transaction, caller.id(), caller::accessor);
         if (transaction.operations().stream().anyMatch(TxnOperations::deletesTree)) {
           outcome = outcome.thenCompose(context::afterSettling);
         }

@@ -1,18 +1,26 @@
 package org.consulkv.server.security.login;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.filter.Selectors;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
+import org.jspecify.annotations.Nullable;
 
 /// Verifies logins and selects the binding rules that match. The types of auth methods are `jwt`,
 /// `kubernetes`, `aws-iam` and `oidc`.
@@ -25,13 +33,22 @@ public final class AuthMethods {
   private static final String KUBERNETES = "kubernetes";
   private static final String INVALID_SELECTOR = "invalid Binding Rule: Selector is invalid: ";
 
+  private static final int MAX_PROVIDER_CALLS = 64;
+  private static final int MAX_WAITING = 512;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
   private final Clock clock;
   private final KeyCache keys;
   private final OidcFlow oidc;
-  private final ConcurrencyLimit<String> perMethod = new ConcurrencyLimit<>(64, 1024);
-  private final ConcurrencyLimit<MethodClient> perClient = new ConcurrencyLimit<>(16, 256);
 
-  private record MethodClient(String method, String address) {}
+  /// The slots of the auth methods that have logins in progress.
+  private final Map<String, ProviderSlots> providers = new ConcurrentHashMap<>();
+
+  private record ProviderSlots(Turns turns, int logins) {}
+
+  private interface ProviderCall<T> {
+    T run() throws IOException, LoginException;
+  }
 
   public AuthMethods(Clock clock, RandomSource randomSource) {
     this.clock = clock;
@@ -172,10 +189,24 @@ public final class AuthMethods {
 
   /// Runs a step that sends requests for each login. It needs no token, so neither one client nor
   /// the hanging provider of one auth method may occupy the capacity of the others.
-  private <T> T askProvider(AuthMethod method, String client, ConcurrencyLimit.Call<T> step)
+  private <T> T askProvider(AuthMethod method, String client, ProviderCall<T> step)
       throws IOException, LoginException {
-    return perClient.run(
-        new MethodClient(method.name(), client), () -> perMethod.run(method.name(), step));
+    Turns turns = providers.compute(method.name(), (_, slots) -> enter(slots)).turns();
+    try (var _ = turns.await(CallerId.ofAddress(client))) {
+      return step.run();
+    } finally {
+      providers.computeIfPresent(
+          method.name(),
+          (_, slots) -> slots.logins() == 1 ? null : new ProviderSlots(turns, slots.logins() - 1));
+    }
+  }
+
+  private static ProviderSlots enter(@Nullable ProviderSlots slots) {
+    if (slots != null) {
+      return new ProviderSlots(slots.turns(), slots.logins() + 1);
+    }
+    var limits = QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("logins"));
+    return new ProviderSlots(Turns.forHolding(MAX_PROVIDER_CALLS, limits), 1);
   }
 
   private static ApiException wrongType(AuthMethod method, String endpoint) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
@@ -160,7 +161,10 @@ class ChangedOwnerTest {
             64);
     var delete = new TxnOp.ServiceOp(CatalogVerb.DELETE, Service.of("n", "s", "web", 0));
 
-    assertThat(transactions.write(WEB, new TxnCommand(List.of(delete)), () -> "").join())
+    assertThat(
+            transactions
+                .write(WEB, new TxnCommand(List.of(delete)), CallerId.SYSTEM, () -> "")
+                .join())
         .isEqualTo(
             new TxnOutcome.RolledBack(
                 List.of(

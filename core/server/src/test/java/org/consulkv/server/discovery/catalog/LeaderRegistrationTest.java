@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.keyvalue.session.NewSession;
@@ -51,8 +52,11 @@ class LeaderRegistrationTest {
 
   @Test
   void newLeaderCanHoldSessionsWithTheDefaultCheck() {
-    assertThat(node.server.capabilities().sessions().create(NewSession.of("node1"))).isCompleted();
-    assertThat(node.server.capabilities().sessions().create(NewSession.of("other")))
+    assertThat(
+            node.server.capabilities().sessions().create(NewSession.of("node1"), CallerId.SYSTEM))
+        .isCompleted();
+    assertThat(
+            node.server.capabilities().sessions().create(NewSession.of("other"), CallerId.SYSTEM))
         .isCompletedExceptionally();
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.peer.ClusterMember;
@@ -70,7 +71,13 @@ class ReconcilerTest {
   @Test
   void keepsAFailedMemberWithCriticalHealthAndInvalidatesItsSessions() {
     pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
-    var session = leader.server.capabilities().sessions().create(NewSession.of("web1")).join();
+    var session =
+        leader
+            .server
+            .capabilities()
+            .sessions()
+            .create(NewSession.of("web1"), CallerId.SYSTEM)
+            .join();
     leader.lock("lock", session.toString());
     pool.is("web1", Status.FAILED);
     assertThat(health("web1")).isEqualTo("critical");

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.session.SessionQueries;
@@ -19,10 +20,10 @@ class SessionRestoreTest {
   void expireAfterARestore() throws IOException {
     var session =
         new NewSession("node1", "", Duration.ZERO, "", "10s", List.of(), List.of(), List.of());
-    var id = node.server.capabilities().sessions().create(session).join();
+    var id = node.server.capabilities().sessions().create(session, CallerId.SYSTEM).join();
     var image = new ByteArrayOutputStream();
     node.store.capture().writeTo(image);
-    node.server.capabilities().sessions().destroy(id.text()).join();
+    node.server.capabilities().sessions().destroy(id.text(), CallerId.SYSTEM).join();
     node.store.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(sessions()).isEqualTo(1);
     node.time.advance(Duration.ofSeconds(85));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
@@ -58,7 +59,7 @@ class SessionSimulationTest {
     var asked =
         new NewSession(
             "node1", "", lockDelay, "", ttl.toSeconds() + "s", List.of(), List.of(), List.of());
-    String id = node.server.capabilities().sessions().create(asked).join().text();
+    String id = node.server.capabilities().sessions().create(asked, CallerId.SYSTEM).join().text();
     timings.put(id, new Timing(ttl, lockDelay, node.time.nanos()));
   }
 
@@ -75,7 +76,7 @@ class SessionSimulationTest {
     if (leads && !timings.isEmpty()) {
       String id = gen.oneOf(known());
       ends(id, held());
-      node.server.capabilities().sessions().destroy(id).join();
+      node.server.capabilities().sessions().destroy(id, CallerId.SYSTEM).join();
       timings.remove(id);
     }
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
@@ -108,7 +109,7 @@ class SessionsTest {
     String id = create("", "", Duration.ofSeconds(15));
     String other = create("", "", Duration.ZERO);
     node.lock("a", id);
-    sessions.destroy(id).join();
+    sessions.destroy(id, CallerId.SYSTEM).join();
     assertThat(node.lock("a", other)).isFalse();
     assertThat(node.put("a", "plain writes are allowed")).isTrue();
     assertThat(node.lock("b", other)).isTrue();
@@ -124,7 +125,7 @@ class SessionsTest {
     String other = create("", "", Duration.ZERO);
     node.lock("a", id);
     assertThat(node.unlock("a", id)).isTrue();
-    sessions.destroy(id).join();
+    sessions.destroy(id, CallerId.SYSTEM).join();
     assertThat(node.lock("a", other)).isTrue();
   }
 
@@ -133,7 +134,7 @@ class SessionsTest {
     String id = create("", "", Duration.ofHours(1));
     assertThat(only().lockDelay()).isEqualTo(Duration.ofHours(1));
     node.lock("a", id);
-    sessions.destroy(id).join();
+    sessions.destroy(id, CallerId.SYSTEM).join();
     String other = create("", "", Duration.ZERO);
     node.time.advance(Duration.ofSeconds(60).minusNanos(1));
     assertThat(node.lock("a", other)).isFalse();
@@ -173,14 +174,15 @@ class SessionsTest {
   void haveUuidsAsIds() {
     assertThatThrownBy(() -> sessions.renew("nosuch"))
         .hasMessage("failed session lookup: index error: UUID must be 36 characters");
-    assertThat(sessions.destroy("nosuch"))
+    assertThat(sessions.destroy("nosuch", CallerId.SYSTEM))
         .failsWithin(0, SECONDS)
         .withThrowableThat()
         .havingCause()
         .withMessage(
             "apply failed: failed session lookup: index error: UUID must be 36 characters");
     assertThat(sessions.renew("8b2e5c7a-1111-2222-3333-444455556666")).isEmpty();
-    assertThat(sessions.destroy("8b2e5c7a-1111-2222-3333-444455556666")).isCompleted();
+    assertThat(sessions.destroy("8b2e5c7a-1111-2222-3333-444455556666", CallerId.SYSTEM))
+        .isCompleted();
   }
 
   @Test
@@ -188,7 +190,7 @@ class SessionsTest {
     int before = node.time.pending();
     String id = create("10s", "", Duration.ZERO);
     assertThat(node.time.pending()).isEqualTo(before + 1);
-    sessions.destroy(id).join();
+    sessions.destroy(id, CallerId.SYSTEM).join();
     assertThat(node.time.pending()).isEqualTo(before);
   }
 
@@ -199,7 +201,7 @@ class SessionsTest {
   private CompletableFuture<String> createFuture(String ttl, String behavior, Duration lockDelay) {
     var asked =
         new NewSession("node1", "s", lockDelay, behavior, ttl, List.of(), List.of(), List.of());
-    return sessions.create(asked).thenApply(Object::toString);
+    return sessions.create(asked, CallerId.SYSTEM).thenApply(Object::toString);
   }
 
   private List<String> alive() {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -54,7 +55,7 @@ class TransactionsTest {
     String holder = session(Duration.ofSeconds(10));
     String other = session(Duration.ZERO);
     node.lock("a", holder);
-    node.server.capabilities().sessions().destroy(holder).join();
+    node.server.capabilities().sessions().destroy(holder, CallerId.SYSTEM).join();
 
     assertThat(write(set("b"), kv(KvVerb.LOCK, "a", other)))
         .isEqualTo(
@@ -90,13 +91,14 @@ class TransactionsTest {
         .write(
             Authorizer.UNRESTRICTED,
             transactions.check(new TxnCommand(List.of(operations))),
+            CallerId.SYSTEM,
             () -> "")
         .join();
   }
 
   private String session(Duration lockDelay) {
     var asked = new NewSession("node1", "", lockDelay, "", "", List.of(), List.of(), List.of());
-    return node.server.capabilities().sessions().create(asked).join().text();
+    return node.server.capabilities().sessions().create(asked, CallerId.SYSTEM).join().text();
   }
 
   private static TxnOp set(String key) {

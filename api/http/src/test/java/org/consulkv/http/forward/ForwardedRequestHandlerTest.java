@@ -1,0 +1,101 @@
+package org.consulkv.http.forward;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.RequestHandler;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.route.RequestOrigin;
+import org.consulkv.http.route.ResponseSettings;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ForwardedRequestHandlerTest {
+  private static final String FLOODING = "10.0.0.1:1";
+  private static final int FLOOD = 2_000;
+
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final RpcMethods methods = new RpcMethods();
+  private final List<String> handled = new ArrayList<>();
+
+  @BeforeEach
+  void start() {
+    new ForwardedRequestHandler(
+            (_, target, _, _) -> Optional.of(handler(target)),
+            1 << 10,
+            channel::eventLoop,
+            new ReadYourWrites(Optional.empty(), new VirtualTime()))
+        .addTo(methods, 1 << 20);
+  }
+
+  private RequestHandler handler(String target) {
+    return new RequestHandler() {
+      @Override
+      public long bodyLimit() {
+        return 0;
+      }
+
+      @Override
+      public void handle(Exchange exchange) {
+        handled.add(target);
+        exchange.send(Response.of(200));
+      }
+    };
+  }
+
+  private CompletableFuture<ForwardedResponse> forward(
+      String agent, String client, String target, Bytes body) {
+    var origin =
+        new RequestOrigin(
+            "", client, new ResponseSettings(false, "", Duration.ZERO), false, 1, "dc1");
+    var request = new ForwardedRequest("PUT", target, List.of(), body, body.length(), origin, true);
+    Bytes encoded = ApiCalls.API.encodeRequest(request);
+    return new RpcPeer(agent, "", "")
+        .calls(() -> methods.handler(ApiCalls.API.name()).orElseThrow().answer(encoded))
+        .thenApply(ForwardedResponse::decode);
+  }
+
+  private void runLoop() {
+    do {
+      channel.runPendingTasks();
+    } while (channel.hasPendingTasks());
+  }
+
+  @Test
+  void aFloodOfOneAgentDelaysNeitherAnotherNorItsOwnRenewalsWhateverClientsItClaims() {
+    for (int i = 0; i < FLOOD; i++) {
+      var _ = forward(FLOODING, "10.1." + i / 256 + "." + i % 256, "/v1/kv/flood", Bytes.EMPTY);
+    }
+    var _ = forward("10.0.0.2:1", "127.0.0.1", "/v1/kv/other", Bytes.EMPTY);
+    var _ = forward(FLOODING, "127.0.0.1", "/v1/session/renew/1", Bytes.EMPTY);
+    runLoop();
+    assertThat(handled).hasSize(FLOOD + 2);
+    assertThat(handled.subList(0, 100)).contains("/v1/kv/other", "/v1/session/renew/1");
+  }
+
+  @Test
+  void refusesTheFloodingAgentWithATimeToRetry() {
+    Bytes body = Bytes.owning(new byte[512 << 10]);
+    CompletableFuture<ForwardedResponse> last = forward(FLOODING, "", "/v1/kv/flood", body);
+    for (int i = 0; i < FLOOD && !last.isDone(); i++) {
+      last = forward(FLOODING, "", "/v1/kv/flood", body);
+    }
+    assertThat(last.resultNow().status()).isEqualTo(429);
+    assertThat(new String(last.resultNow().lines().shared(), ISO_8859_1))
+        .contains("Retry-After: 1");
+    CompletableFuture<ForwardedResponse> other = forward("10.0.0.2:1", "", "/v1/kv/other", body);
+    runLoop();
+    assertThat(other.resultNow().status()).isEqualTo(200);
+  }
+}

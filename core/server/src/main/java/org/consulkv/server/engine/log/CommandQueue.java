@@ -1,0 +1,91 @@
+package org.consulkv.server.engine.log;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.error.Overload;
+import org.consulkv.state.Outcome;
+
+/// Lets the commands of callers enter the log in turns (ADR 0640). The log itself is first in,
+/// first out, so it gets only a short window of cheap commands, and one costly command at a time.
+///
+/// Threading: thread-safe.
+public final class CommandQueue {
+  /// The sum of the [CommandCost]s in the log. It fills the entries in flight several times.
+  static final int WINDOW = 4096;
+
+  /// So many bytes of a command count like one row.
+  private static final int ROW_BYTES = 512;
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  /// A costly command that took at least this long is followed by a pause.
+  private static final long LONG_NANOS = Duration.ofMillis(20).toNanos();
+
+  private static final long MAX_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+
+  private final Function<Bytes, CompletableFuture<Outcome>> log;
+  private final Clock clock;
+  private final Timers timers;
+  private final Turns cheap;
+  private final Turns costly;
+
+  /// @param memory counts the commands that wait
+  public CommandQueue(
+      Function<Bytes, CompletableFuture<Outcome>> log, Account memory, Clock clock, Timers timers) {
+    this.log = log;
+    this.clock = clock;
+    this.timers = timers;
+    cheap = Turns.forWork(WINDOW, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("writes")));
+    costly =
+        Turns.forWork(1, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes")));
+  }
+
+  /// Proposes a command in the turn of its caller. The server's own cheap commands do not wait.
+  CompletableFuture<Outcome> propose(CallerId caller, int cost, Bytes command) {
+    if (cost >= CommandCost.COSTLY) {
+      return proposeCostly(caller, command);
+    }
+    if (caller.kind() == CallerId.Kind.SYSTEM) {
+      return log.apply(command);
+    }
+    int length = command.length();
+    return cheap.run(caller, cost + length / ROW_BYTES, length, () -> log.apply(command));
+  }
+
+  private CompletableFuture<Outcome> proposeCostly(CallerId caller, Bytes command) {
+    var outcome = new CompletableFuture<Outcome>();
+    var _ =
+        costly
+            .run(caller, 1, command.length(), () -> proposeAndPause(command, outcome))
+            .exceptionally(outcome::completeExceptionally);
+    return outcome;
+  }
+
+  /// Holds the turn for a quarter longer than the command took. The requests that have waited for
+  /// it then end before the next one begins, and slower followers catch up.
+  private CompletableFuture<Boolean> proposeAndPause(
+      Bytes command, CompletableFuture<Outcome> outcome) {
+    long startNanos = clock.nanos();
+    return log.apply(command)
+        .thenCompose(applied -> {
+          long nanos = clock.nanos() - startNanos;
+          outcome.complete(applied);
+          var paused = new CompletableFuture<Boolean>();
+          if (nanos < LONG_NANOS) {
+            paused.complete(true);
+          } else {
+            Duration pause = Duration.ofNanos(Math.min(nanos / 4, MAX_PAUSE_NANOS));
+            timers.after(pause, () -> paused.complete(true));
+          }
+          return paused;
+        });
+  }
+}

@@ -1,0 +1,64 @@
+package org.consulkv.server.engine.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.consulkv.server.engine.log.CommandCost.COSTLY;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.server.TestServer;
+import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.state.Command;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.session.SessionCommand;
+import org.consulkv.state.session.SessionId;
+import org.consulkv.state.txn.KvVerb;
+import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.state.txn.TxnOp;
+import org.junit.jupiter.api.Test;
+
+class CommandCostTest {
+  private static final NewSession ASKED =
+      new NewSession("node1", "", Duration.ZERO, "", "", List.of(), List.of(), List.of());
+
+  private final TestServer node = new TestServer();
+
+  private int cost(Command command) {
+    return CommandCost.of(command, node.store.snapshot());
+  }
+
+  private static TxnCommand deleting(String prefix, int times) {
+    var op = new TxnOp.KvOp(KvVerb.DELETE_TREE, Key.of(prefix), Bytes.EMPTY, 0, 0, "");
+    return new TxnCommand(Collections.nCopies(times, op));
+  }
+
+  @Test
+  void deletingATreeCostsItsKeysAlsoInATransaction() {
+    IntStream.range(0, 2 * COSTLY).forEach(i -> node.put((i < 9 ? "small/" : "large/") + i, ""));
+    assertThat(cost(new KvCommand.DeleteTree(Key.of("small/")))).isEqualTo(9);
+    assertThat(cost(new KvCommand.DeleteTree(Key.of("large/")))).isEqualTo(COSTLY);
+    assertThat(cost(deleting("small/", 2))).isEqualTo(20);
+    assertThat(cost(deleting("large/", 1))).isEqualTo(COSTLY);
+    assertThat(cost(deleting("missing/", COSTLY))).isEqualTo(COSTLY);
+  }
+
+  @Test
+  void endingASessionCostsItsLocksAlsoThroughItsNode() {
+    SessionId session = node.server.capabilities().sessions().create(ASKED, CallerId.SYSTEM).join();
+    var destroy = new SessionCommand.Destroy(session);
+    var deregister = new CatalogCommand.Deregister("node1", "", "");
+    assertThat(List.of(cost(destroy), cost(deregister))).allMatch(cost -> cost < 10);
+    IntStream.range(0, COSTLY).forEach(i -> node.lock("lock/" + i, session.text()));
+    assertThat(List.of(cost(destroy), cost(deregister))).containsOnly(COSTLY);
+  }
+
+  @Test
+  void aCommandWithoutADeclaredCostIsCostly() {
+    assertThat(cost(new Command() {})).isEqualTo(COSTLY);
+  }
+}

@@ -1,0 +1,81 @@
+package org.consulkv.server.engine.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.state.Outcome;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class CommandQueueTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId MODEST = CallerId.ofToken("modest");
+  private static final Outcome DONE = new Outcome.Failed("");
+
+  private final VirtualTime time = new VirtualTime();
+  private final List<String> log = new ArrayList<>();
+  private final List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+  private final CommandQueue queue =
+      new CommandQueue(this::append, new Account(1 << 20), time, time);
+
+  private CompletableFuture<Outcome> append(Bytes command) {
+    log.add(command.toUtf8());
+    outcomes.add(new CompletableFuture<>());
+    return outcomes.getLast();
+  }
+
+  private List<CompletableFuture<Outcome>> propose(
+      int count, CallerId caller, int cost, String name) {
+    return IntStream.range(0, count)
+        .mapToObj(_ -> queue.propose(caller, cost, Bytes.utf8(name)))
+        .toList();
+  }
+
+  @Test
+  void aWriteWaitsForOneOfAHundredRollbacks() {
+    var _ = propose(100, GREEDY, CommandCost.COSTLY, "rollback");
+    var _ = propose(1, MODEST, CommandCost.COSTLY, "tree");
+    var _ = propose(1, MODEST, 1, "put");
+    outcomes.getFirst().complete(DONE);
+    assertThat(log).containsExactly("rollback", "put", "tree");
+  }
+
+  @Test
+  void pausesAfterACommandThatTookLongButAnswersAtOnce() {
+    var rollbacks = propose(2, GREEDY, CommandCost.COSTLY, "rollback");
+    time.advance(Duration.ofMillis(400));
+    outcomes.getFirst().complete(DONE);
+    assertThat(rollbacks.getFirst()).isCompleted();
+    assertThat(log).hasSize(1);
+    time.advance(Duration.ofMillis(100));
+    assertThat(log).hasSize(2);
+  }
+
+  @Test
+  void continuesAfterACostlyCommandHasFailed() {
+    var rollbacks = propose(2, GREEDY, CommandCost.COSTLY, "rollback");
+    outcomes.getFirst().completeExceptionally(new IllegalStateException("no leader"));
+    assertThat(rollbacks.getFirst()).isCompletedExceptionally();
+    assertThat(log).hasSize(2);
+  }
+
+  @Test
+  void aFloodOfCheapWritesIsRefusedWhileOthersAndTheServerGoOn() {
+    var flood = propose(2 * CommandQueue.WINDOW, GREEDY, 1, "flood");
+    assertThat(LogErrors.translate(flood.getLast().exceptionNow()).kind())
+        .isEqualTo(ErrorKind.TOO_MANY_REQUESTS);
+    var _ = propose(1, MODEST, 1, "put");
+    var _ = propose(1, CallerId.SYSTEM, 1, "expiry");
+    outcomes.getFirst().complete(DONE);
+    assertThat(log.subList(CommandQueue.WINDOW, log.size())).containsExactly("expiry", "put");
+  }
+}
