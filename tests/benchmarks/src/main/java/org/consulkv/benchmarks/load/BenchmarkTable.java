@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,22 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 /// and the names of the workloads (default: all but the [LongRows]). Several executables, and
 /// workloads that are joined by `+`, are measured in [Turns]. Each row shows the round with the
 /// median result.
+///
+/// With the property `compare`, the default is the hot paths, and the exit status is 1 if the
+/// second executable is worse than the first in a [Comparison].
 public final class BenchmarkTable {
   private static final int PUT_KEYS = 10_000;
   private static final int TXN_SETS = 10;
+  private static final List<String> HOT_PATHS =
+      List.of(
+          "get",
+          "put",
+          "txn-10",
+          "register-service",
+          "health-service-50",
+          "dns-srv",
+          "1000-health-watchers",
+          "cluster-put-leader");
 
   public static void main(String[] args) throws IOException {
     List<String> executables = List.of(args[0].split(",", -1));
@@ -30,9 +44,11 @@ public final class BenchmarkTable {
     Duration measured = Duration.ofSeconds(Integer.parseInt(args[2]));
     List<String> names = List.of(args).subList(3, args.length);
 
+    boolean comparesBuilds = Boolean.getBoolean("compare");
+    Collection<String> defaults = comparesBuilds ? HOT_PATHS : workloads().keySet();
     Set<String> known = all().keySet();
     List<List<String>> groups =
-        (names.isEmpty() ? workloads().keySet() : names)
+        (names.isEmpty() ? defaults : names)
             .stream().map(group -> List.of(group.split("[+]", -1))).toList();
     if (!groups.stream().allMatch(known::containsAll)) {
       System.err.println("Unknown workload. Choose from: " + String.join(" ", known));
@@ -42,8 +58,10 @@ public final class BenchmarkTable {
     // Each round runs all workloads, so that changing load on the machine affects all rows alike.
     var results = new LinkedHashMap<String, List<Measurement>>();
     for (int round = 1; round <= rounds; round++) {
+      // The order alternates, so that no executable always starts first.
+      List<String> order = round % 2 == 1 ? executables : executables.reversed();
       for (List<String> group : groups) {
-        for (Row row : compare(group, executables, measured)) {
+        for (Row row : measure(group, order, measured)) {
           results.computeIfAbsent(row.name(), _ -> new ArrayList<>()).add(row.measurement());
           System.err.println(
               "round " + round + ", " + row.name() + ": " + row.measurement().result());
@@ -54,11 +72,38 @@ public final class BenchmarkTable {
     System.out.println("| --- | --- | --- | --- |");
     results.forEach((name, all) ->
         System.out.println("| " + name + " | " + Measurement.median(all).result() + " |"));
+    if (comparesBuilds) {
+      List<Comparison> comparisons = new ArrayList<>();
+      for (String name : groups.stream().flatMap(List::stream).toList()) {
+        comparisons.add(
+            Comparison.of(
+                name,
+                Objects.requireNonNull(results.get(label(name, executables.getFirst()))),
+                Objects.requireNonNull(results.get(label(name, executables.getLast())))));
+      }
+      System.exit(report(comparisons));
+    }
+  }
+
+  /// Prints the comparisons, and returns the exit status.
+  private static int report(List<Comparison> comparisons) {
+    System.out.println("\n| workload | loss | noise | |");
+    System.out.println("| --- | --- | --- | --- |");
+    comparisons.forEach(comparison -> System.out.println(comparison.tableRow()));
+    List<String> worse =
+        comparisons.stream().filter(Comparison::isWorse).map(Comparison::row).toList();
+    System.out.println(
+        "\nWorse beyond the noise: " + (worse.isEmpty() ? "none" : String.join(" ", worse)));
+    return worse.isEmpty() ? 0 : 1;
+  }
+
+  private static String label(String workload, String executable) {
+    return workload + " (" + executable + ")";
   }
 
   private record Row(String name, Measurement measurement) {}
 
-  private static List<Row> compare(List<String> names, List<String> executables, Duration measured)
+  private static List<Row> measure(List<String> names, List<String> executables, Duration measured)
       throws IOException {
     Turns turns = new Turns();
     List<Callable<Row>> rows = new ArrayList<>();
@@ -69,7 +114,7 @@ public final class BenchmarkTable {
         Path consul =
             executable.contains("/") ? Path.of(executable).toAbsolutePath() : Path.of(executable);
         var setting = new Workload.Setting(consul, measured, measured, Security.NONE, turns);
-        String label = executables.size() == 1 ? name : name + " (" + executable + ")";
+        String label = executables.size() == 1 ? name : label(name, executable);
         rows.add(() -> new Row(label, workload.run(setting)));
       }
     }
@@ -113,6 +158,7 @@ public final class BenchmarkTable {
     rows.put("health-service-500", ServiceWorkloads.health(500));
     rows.put("1000-health-watchers", ServiceWorkloads.watched(1000, 50));
     rows.put("register-nodes", new RegisteredNodes(20_000));
+    rows.put("register-service", ServiceWorkloads.registrations());
     rows.put("check-pass", ServiceWorkloads.heartbeats(100));
     rows.put("dns-a", new DnsThroughput(50, DnsThroughput.Type.A));
     rows.put("dns-srv", new DnsThroughput(50, DnsThroughput.Type.SRV));

@@ -41,7 +41,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
         double seconds = setting.turns().run(setting.measured(), run::runUntil);
         double micros = (server.cpuSeconds() - cpu) * 1e6;
         double rate = run.latencies.total() / seconds;
-        return Measurement.of(
+        return Measurement.ofRate(
             rate,
             "%,.0f per s | %.1f us | p50 %.2f ms, p99 %.2f ms; %d sent again; %d bytes per"
                 + " response",

@@ -24,7 +24,7 @@ record RegisteredNodes(int nodes) implements Workload {
         int quarter = nodes / 4;
         double first = quarter / counted.seconds(0, quarter);
         double last = quarter / counted.seconds(nodes - quarter, nodes);
-        return Measurement.of(
+        return Measurement.ofRate(
             rate,
             "%,.0f per s | %.0f us | first quarter %,.0f per s, last quarter %,.0f per s; %.0f MB"
                 + " resident",

@@ -47,6 +47,11 @@ final class ServiceWorkloads {
                 woken.parkedBytes() / 1e3));
   }
 
+  /// Registers ever new nodes, each with an instance of one of 100 services and a check.
+  static Workload registrations() {
+    return new Throughput(_ -> {}, number -> registration(NAME + "-" + number % 100, (int) number));
+  }
+
   /// Heartbeats of TTL checks.
   static Workload heartbeats(int checks) {
     List<ByteBuffer> requests =

@@ -45,7 +45,7 @@ record Throughput(Preparation preparation, RequestSource requests) implements Wo
       double micros = (cpuSeconds(servers) - cpu) * 1e6;
       Histogram latencies = run.latencies;
       double rate = latencies.total() / seconds;
-      return Measurement.of(
+      return Measurement.ofRate(
           rate,
           "%,.0f per s | %.1f us | p50 %.2f ms, p99 %.2f ms, max %.0f ms; %.0f MB resident",
           rate,

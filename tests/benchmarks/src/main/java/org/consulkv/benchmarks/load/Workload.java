@@ -29,11 +29,17 @@ interface Workload {
   /// Result of one round.
   ///
   /// @param sortedBy number by which rounds are compared to find the median one
+  /// @param isRate whether a higher number is better
   /// @param result the cells of the table
-  record Measurement(double sortedBy, String result) {
+  record Measurement(double sortedBy, boolean isRate, String result) {
+    @FormatMethod
+    static Measurement ofRate(double rate, String format, Object... values) {
+      return new Measurement(rate, true, String.format(Locale.ROOT, format, values));
+    }
+
     @FormatMethod
     static Measurement of(double sortedBy, String format, Object... values) {
-      return new Measurement(sortedBy, String.format(Locale.ROOT, format, values));
+      return new Measurement(sortedBy, false, String.format(Locale.ROOT, format, values));
     }
 
     static Measurement median(List<Measurement> rounds) {
