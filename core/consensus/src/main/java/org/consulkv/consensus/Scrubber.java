@@ -151,6 +151,10 @@ final class Scrubber implements AutoCloseable {
         repairing = false;
       }
     } else if (staleTerm == 0) {
+      if (!Files.isRegularFile(found.file())) {
+        // The open segment was deleted, so closing it will fail. Saves its entries first.
+        snapshots.rewrite().join();
+      }
       staleTerm = term;
     }
     return true;
@@ -187,7 +191,7 @@ final class Scrubber implements AutoCloseable {
             new Finding(
                 directory.snapshots().directory().resolveSibling("current"),
                 "its last entries are missing",
-                false))
+                true))
         : Optional.empty();
   }
 

@@ -194,6 +194,20 @@ class PeerRepairTest {
     awaitEverywhere("first", "second");
   }
 
+  @Test
+  void stopsAppendingToADeletedSegment() throws IOException {
+    long term = a.log().status().term();
+    for (Path segment : a.segments()) {
+      Files.delete(segment);
+    }
+    a.log().scrub();
+    Await.until(Duration.ofSeconds(20), () -> a.log().status().term() > term, () -> "a new term");
+    awaitEverywhere("first", "second");
+    servers.leader().commit("third");
+    awaitEverywhere("first", "second", "third");
+    Damage.flip(a, "third"); // fails unless a file has the entry
+  }
+
   private void awaitEverywhere(String... commands) {
     for (RestartableLog server : servers.all()) {
       Await.until(

@@ -3,6 +3,7 @@ package org.consulkv.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.testkit.machine.Await;
@@ -34,5 +35,19 @@ class ScrubberTest {
     Await.until(
         () -> server.log().health().condition().cause() == ServerCondition.Cause.REWRITING_FILES);
     Await.until(() -> server.log().health().condition().isHealthy());
+  }
+
+  @Test
+  void aSoleVoterSurvivesTheDeletionOfItsOpenSegment() throws IOException {
+    try (var server = new RestartableLog(directory).open()) {
+      server.commit("first");
+      long term = server.log().status().term();
+      Files.delete(server.segments().getLast());
+      server.log().scrub();
+      Await.until(() -> server.log().status().term() > term);
+      Await.until(() -> server.log().health().condition().isHealthy() && server.log().leads());
+      server.commit("second");
+      assertThat(server.reopen().stateMachine().commands()).containsExactly("first", "second");
+    }
   }
 }
