@@ -234,7 +234,7 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
               long index = server.operations().index();
               return server.calls().await(caller, read, index, MAX_WAIT, CallWorkers::execute);
             },
-            CallWorkers::execute);
+            CallWorkers.of(caller.id()));
   }
 
   private CompletableFuture<Long> auditedReport(CallAudit audit, ResultBatch batch) {

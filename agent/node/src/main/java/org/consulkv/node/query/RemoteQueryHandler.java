@@ -7,6 +7,7 @@ import org.consulkv.node.query.QueryCalls.RemoteQuery;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.QueryOperations;
@@ -41,9 +42,9 @@ public final class RemoteQueryHandler {
             PreparedQueries.token(call.query(), options),
             Consistency.STALE,
             new QueryOperations.ExecuteRemote(queries, call.query(), options),
-            CallWorkers::execute)
+            CallWorkers.of(RpcPeer.current()))
         .thenApplyAsync(
             found -> QueryCalls.EXECUTE.encodeResponse(new Instances(found.value())),
-            CallWorkers::execute);
+            CallWorkers.of(RpcPeer.current()));
   }
 }

@@ -1,12 +1,14 @@
 package org.consulkv.node.router;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -33,13 +35,14 @@ public final class RpcErrors {
   public static <T> RunningCall translateWhenStarted(
       CompletableFuture<CompletableFuture<T>> started, Function<T, Bytes> encode) {
     var result = new RunningCall();
+    Executor workers = CallWorkers.of(RpcPeer.current());
     return translated(
         started.thenCompose(query -> {
           if (!query.isDone()) {
             var _ = result.whenComplete((_, _) -> query.cancel(false));
             result.beginWait();
           }
-          return query.thenApplyAsync(encode, CallWorkers::execute);
+          return query.thenApplyAsync(encode, workers);
         }),
         result);
   }

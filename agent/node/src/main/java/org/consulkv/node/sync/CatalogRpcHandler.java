@@ -141,7 +141,7 @@ public final class CatalogRpcHandler {
   private CompletableFuture<Bytes> view(NodeQuery call) {
     limiter.admit(RequestLimit.Kind.READ, VIEW.name(), "agent");
     return afterBarrier(call.token())
-        .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), WORKERS);
+        .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), CallWorkers.of(RpcPeer.current()));
   }
 
   /// Completes when this server knows the token, if the leader does.
@@ -194,7 +194,7 @@ public final class CatalogRpcHandler {
                   .require(AgentPermissions.WRITE_ANY);
               return change(peer, request);
             },
-            WORKERS);
+            CallWorkers.of(peer));
   }
 
   private CompletableFuture<Bytes> change(RpcPeer peer, CatalogChange request) {

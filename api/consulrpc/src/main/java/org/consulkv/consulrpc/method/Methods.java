@@ -160,7 +160,7 @@ final class Methods {
   }
 
   private static Executor executorFor(int bytes) {
-    return bytes <= MemoryBudget.SMALL_BYTES ? Runnable::run : CallWorkers::execute;
+    return bytes <= MemoryBudget.SMALL_BYTES ? Runnable::run : CallWorkers.of(RpcPeer.current());
   }
 
   /// Returns a future that completes on a thread which may convert the body. A long body counts as

@@ -28,6 +28,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
@@ -154,7 +155,7 @@ public final class ForwardedQuestionHandler {
     return RpcErrors.translate(() ->
         ready.isDone()
             ? ready.thenApply(answer)
-            : ready.thenApplyAsync(answer, CallWorkers::execute));
+            : ready.thenApplyAsync(answer, CallWorkers.of(RpcPeer.current())));
   }
 
   private CompletableFuture<QueryExecutor> ready(

@@ -127,7 +127,10 @@ public final class AgentRoutes {
     List<Member> members = request.caller().readable(READABLE, all);
     request.follow(
         filters.select(
-            request.query().first(Parameter.FILTER), text -> Filter.parse(text, MEMBER), members),
+            request.caller().id(),
+            request.query().first(Parameter.FILTER),
+            text -> Filter.parse(text, MEMBER),
+            members),
         selected -> {
           var reply = request.reply(200);
           if (request.hasToken() && members.size() < all.size()) {
@@ -143,7 +146,10 @@ public final class AgentRoutes {
     List<Member> members = request.caller().readable(READABLE, agent.members(false));
     request.follow(
         filters.select(
-            request.query().first(Parameter.FILTER), text -> Filter.parse(text, SUMMARY), members),
+            request.caller().id(),
+            request.query().first(Parameter.FILTER),
+            text -> Filter.parse(text, SUMMARY),
+            members),
         selected -> request.json(json -> AgentJson.MEMBER_SUMMARY.list().write(json, selected)));
   }
 

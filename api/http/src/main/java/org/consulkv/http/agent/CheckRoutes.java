@@ -103,7 +103,11 @@ public final class CheckRoutes {
                 AgentPermissions.CHECKS, state.checks().stream().map(LocalCheck::check).toList());
     String filter = request.query().first(Parameter.FILTER);
     request.follow(
-        filters.select(filter, text -> Filter.parse(text, CatalogSelectors.CHECK, ""), readable),
+        filters.select(
+            request.caller().id(),
+            filter,
+            text -> Filter.parse(text, CatalogSelectors.CHECK, ""),
+            readable),
         checks -> respond(request, checks));
   }
 

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.format.filter.Filter;
 
@@ -20,16 +21,14 @@ public final class LocalFilters {
     evaluator = new QueryEvaluator(workers, HeapShare.BLOCKING_QUERIES.bytes());
   }
 
-  /// Returns the values that match the filter; at once if its text is empty.
-  ///
-  /// @throws org.consulkv.server.engine.error.ApiException if too many filters are waiting
+  /// Returns the values that match the filter; at once if its text is empty. Fails if too many
+  /// filters are waiting.
   <T> CompletableFuture<List<T>> select(
-      String text, Function<String, Filter<T>> parser, List<T> values) {
+      CallerId caller, String text, Function<String, Filter<T>> parser, List<T> values) {
     if (text.isEmpty()) {
       return CompletableFuture.completedFuture(values);
     }
     long bytes = 2L * text.length() + (long) Long.BYTES * values.size();
-    return CompletableFuture.supplyAsync(
-        () -> parser.apply(text).of(values), task -> evaluator.execute(bytes, task));
+    return evaluator.supply(caller, bytes, () -> parser.apply(text).of(values));
   }
 }

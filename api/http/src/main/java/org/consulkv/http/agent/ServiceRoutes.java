@@ -103,7 +103,11 @@ public final class ServiceRoutes {
                 state.services().stream().map(LocalService::service).toList());
     String filter = request.query().first(Parameter.FILTER);
     request.follow(
-        filters.select(filter, text -> Filter.parse(text, CatalogSelectors.SERVICE), readable),
+        filters.select(
+            request.caller().id(),
+            filter,
+            text -> Filter.parse(text, CatalogSelectors.SERVICE),
+            readable),
         services -> request.json(json -> serviceJson.map(json, services)));
   }
 

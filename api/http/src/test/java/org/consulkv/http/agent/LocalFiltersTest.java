@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.filter.Selectors;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,10 @@ class LocalFiltersTest {
   }
 
   private CompletableFuture<List<String>> select(String filter) {
-    return filters.select(filter, text -> Filter.parse(text, TEXT), List.of("a", "b"));
+    return filters.select(
+        CallerId.ofAddress("10.0.0.1"),
+        filter,
+        text -> Filter.parse(text, TEXT),
+        List.of("a", "b"));
   }
 }

@@ -46,16 +46,29 @@ public final class Turns {
   public interface Refusal {
     /// @param heavy whether the caller's own backlog is the cause
     RuntimeException of(boolean heavy);
+
+    /// As [#of], if the work was refused at once because the queue has no room for it.
+    default RuntimeException whenFull(boolean heavy) {
+      return of(heavy);
+    }
   }
 
   /// The bounds of the queue.
   ///
   /// @param memory counts the waiting work, and refuses the callers with the most first
   public record QueueLimits(Account memory, Duration maxWait, Timers timers, Refusal refusal) {
+    /// For slots that are only used through [Turns#executor].
+    public static final QueueLimits NONE =
+        of(0, Duration.ZERO, _ -> new IllegalStateException("these slots have no queue"));
+
     /// Limits a queue by its approximate length, and measures the wait in real time.
     public static QueueLimits of(int length, Duration maxWait, Refusal refusal) {
-      return new QueueLimits(
-          new Account((long) length * WAITER_BYTES), maxWait, QueueLimits::after, refusal);
+      return of(new Account((long) length * WAITER_BYTES), maxWait, refusal);
+    }
+
+    /// Measures the wait in real time.
+    public static QueueLimits of(Account memory, Duration maxWait, Refusal refusal) {
+      return new QueueLimits(memory, maxWait, QueueLimits::after, refusal);
     }
 
     private static Timers.Scheduled after(Duration delay, Runnable task) {
@@ -149,7 +162,7 @@ public final class Turns {
         waiter = new Waiter<>(caller, weight, bytes, work);
         enqueue(waiter);
       } else {
-        return CompletableFuture.failedFuture(limits.refusal().of(isHeavy(caller)));
+        return CompletableFuture.failedFuture(limits.refusal().whenFull(isHeavy(caller)));
       }
     }
     if (waiter == null) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
@@ -76,15 +77,15 @@ public final class PreparedQueries {
   }
 
   /// As [#resolve], for any thread.
-  CompletableFuture<Optional<PreparedQuery>> resolveAsync(Snapshot snapshot, String nameOrId) {
+  CompletableFuture<Optional<PreparedQuery>> resolveAsync(
+      CallerId caller, Snapshot snapshot, String nameOrId) {
     return needsRegex(snapshot, nameOrId)
-        ? onWorker(nameOrId, () -> resolve(snapshots.get(), nameOrId))
+        ? onWorker(caller, nameOrId, () -> resolve(snapshots.get(), nameOrId))
         : CompletableFuture.completedFuture(resolve(snapshot, nameOrId));
   }
 
-  private <T> CompletableFuture<T> onWorker(String nameOrId, Supplier<T> work) {
-    return CompletableFuture.supplyAsync(
-        work, evaluation -> evaluator.execute(2L * nameOrId.length(), evaluation));
+  private <T> CompletableFuture<T> onWorker(CallerId caller, String nameOrId, Supplier<T> work) {
+    return evaluator.supply(caller, 2L * nameOrId.length(), work);
   }
 
   private static Optional<PreparedQuery> find(Snapshot snapshot, String nameOrId) {
@@ -110,14 +111,14 @@ public final class PreparedQueries {
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
   CompletableFuture<Optional<QueryResult>> executeAnywhere(
-      Snapshot snapshot, String nameOrId, ExecuteOptions options) {
+      CallerId caller, Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     if (acl.usesPrimary(snapshot)) {
       String token =
           find(snapshot, nameOrId).map(query -> token(query, options)).orElse(options.token());
       return acl.load(snapshot, token)
-          .thenCompose(_ -> executeWithFailover(snapshot, nameOrId, options));
+          .thenCompose(_ -> executeWithFailover(caller, snapshot, nameOrId, options));
     }
-    return executeWithFailover(snapshot, nameOrId, options);
+    return executeWithFailover(caller, snapshot, nameOrId, options);
   }
 
   /// The secret with which a query is executed: its own, or else the caller's.
@@ -126,18 +127,18 @@ public final class PreparedQueries {
   }
 
   private CompletableFuture<Optional<QueryResult>> executeWithFailover(
-      Snapshot snapshot, String nameOrId, ExecuteOptions options) {
+      CallerId caller, Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     CompletableFuture<Optional<QueryResult>> result =
         needsRegex(snapshot, nameOrId)
             ? null
             : QueryEvaluator.ifShort(() ->
                 withFailover(execute(snapshot, nameOrId, options, QueryLength.SHORT), options));
-    return result != null ? result : executeOnWorker(nameOrId, options);
+    return result != null ? result : executeOnWorker(caller, nameOrId, options);
   }
 
   private CompletableFuture<Optional<QueryResult>> executeOnWorker(
-      String nameOrId, ExecuteOptions options) {
-    return onWorker(nameOrId, () -> execute(snapshots.get(), nameOrId, options))
+      CallerId caller, String nameOrId, ExecuteOptions options) {
+    return onWorker(caller, nameOrId, () -> execute(snapshots.get(), nameOrId, options))
         .thenCompose(here -> withFailover(here, options));
   }
 

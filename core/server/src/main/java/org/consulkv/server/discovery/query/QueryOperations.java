@@ -163,7 +163,7 @@ public final class QueryOperations {
 
     @Override
     public CompletableFuture<Optional<QueryResult>> run(Context context) {
-      return queries.executeAnywhere(context.snapshot(), nameOrId, options);
+      return queries.executeAnywhere(context.caller().id(), context.snapshot(), nameOrId, options);
     }
   }
 
@@ -262,7 +262,7 @@ public final class QueryOperations {
     public CompletableFuture<List<PreparedQuery>> run(Context context) {
       Authorizer caller = context.caller().authorizer();
       return queries
-          .resolveAsync(context.snapshot(), nameOrId)
+          .resolveAsync(context.caller().id(), context.snapshot(), nameOrId)
           .thenApply(found -> found.stream().toList())
           .thenApply(found ->
               SINGLE.passesAll().test(caller) ? found : SINGLE.keep().apply(caller, found));

@@ -99,11 +99,8 @@ public final class BlockingQueries {
     if (asked != null) {
       return asked;
     }
-    var deferred = new DeferredQuery<R>(waiter);
-    evaluator.execute(
-        bytes,
-        () -> deferred.start(later -> ask(query, bytes, askedIndex, later, QueryLength.LONG)));
-    return deferred;
+    return evaluator.defer(
+        bytes, waiter, later -> ask(query, bytes, askedIndex, later, QueryLength.LONG));
   }
 
   private <R> ParkedQuery ask(
@@ -159,7 +156,8 @@ public final class BlockingQueries {
     if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
       // The waiters that join during the pause keep the group, so its memory counts from now on.
       if (isLarge(evaluation) && reserve(counted)) {
-        new QueryGroup<>(this, query, counted, snapshot.restoreIndex()).openPaused(evaluation);
+        new QueryGroup<>(this, query, waiter.caller(), counted, snapshot.restoreIndex())
+            .openPaused(evaluation);
       }
       waiter.answer(indexedFor(askedIndex, result));
       return ParkedQuery.ANSWERED;
@@ -168,7 +166,8 @@ public final class BlockingQueries {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
     }
-    QueryGroup<R> group = new QueryGroup<>(this, query, counted, snapshot.restoreIndex());
+    QueryGroup<R> group =
+        new QueryGroup<>(this, query, waiter.caller(), counted, snapshot.restoreIndex());
     WaitingCall<R> member = new WaitingCall<>(waiter, askedIndex, group);
     try {
       group.join(member);

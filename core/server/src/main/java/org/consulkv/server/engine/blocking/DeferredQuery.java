@@ -3,6 +3,7 @@ package org.consulkv.server.engine.blocking;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,11 @@ final class DeferredQuery<R> implements ParkedQuery, Waiter<R> {
     if (asked != null) {
       asked.cancel();
     }
+  }
+
+  @Override
+  public CallerId caller() {
+    return waiter.caller();
   }
 
   @Override

@@ -1,14 +1,22 @@
 package org.consulkv.server.engine.blocking;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.Overload;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.RowMeter;
@@ -29,14 +37,20 @@ public final class QueryEvaluator {
 
   private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / ROW_BYTES;
 
-  /// The memory of a request that waits for its evaluation, without its query.
-  private static final int REQUEST_BYTES = 2048;
+  /// The memory of a request that waits for its evaluation, without its query and
+  /// [Turns#WAITER_BYTES].
+  private static final int REQUEST_BYTES = 1024;
 
   private static final ScopedValue<RowMeter> ON_EVENT_LOOP = ScopedValue.newInstance();
 
+  /// Leaves most processors to short requests.
+  private static final int THREADS =
+      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
   private final Executor workers;
-  private final long limitBytes;
-  private final AtomicLong waitingBytes = new AtomicLong();
+  private final Turns turns;
 
   /// A result that accounts for its memory while it is sent.
   public interface Measured {
@@ -51,13 +65,25 @@ public final class QueryEvaluator {
   /// @param limitBytes maximum memory of the requests that wait for their first evaluation
   public QueryEvaluator(Executor workers, long limitBytes) {
     this.workers = workers;
-    this.limitBytes = limitBytes;
+    turns =
+        Turns.forWork(THREADS, QueueLimits.of(new Account(limitBytes), MAX_WAIT, new Refusal()));
   }
 
-  /// Returns threads for long queries, which leave most processors to short requests.
+  /// A full queue has had status 503 since release 1.0.0, which therefore stays.
+  private static final class Refusal implements Turns.Refusal {
+    @Override
+    public RuntimeException of(boolean heavy) {
+      return Overload.of("long queries").of(heavy);
+    }
+
+    @Override
+    public RuntimeException whenFull(boolean heavy) {
+      return of(false);
+    }
+  }
+
   public static Executor newWorkers() {
-    return WorkerThreads.of(
-        "query", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4));
+    return WorkerThreads.of("query", THREADS);
   }
 
   /// A result, and the number of rows that were visited for it.
@@ -129,40 +155,53 @@ public final class QueryEvaluator {
   }
 
   /// Evaluates a long query that does not block, unless it is cancelled before its turn.
-  ///
-  /// @throws ApiException if too many requests are waiting
   public <R> ParkedQuery later(long queryBytes, Supplier<Indexed<R>> evaluation, Waiter<R> waiter) {
-    var deferred = new DeferredQuery<R>(waiter);
-    execute(
+    return defer(
         queryBytes,
-        () ->
-            deferred.start(receiver -> {
-              receiver.answer(evaluation.get());
-              return ParkedQuery.ANSWERED;
-            }));
+        waiter,
+        receiver -> {
+          receiver.answer(evaluation.get());
+          return ParkedQuery.ANSWERED;
+        });
+  }
+
+  /// Asks a query on another thread in the turn of the waiter's caller, or fails the waiter.
+  <R> ParkedQuery defer(long queryBytes, Waiter<R> waiter, Function<Waiter<R>, ParkedQuery> ask) {
+    var deferred = new DeferredQuery<R>(waiter);
+    AsyncErrors.whenDone(
+        supply(
+            waiter.caller(),
+            queryBytes,
+            () -> {
+              deferred.start(ask);
+              return true;
+            }),
+        (_, failure) -> {
+          if (failure != null) {
+            deferred.fail(LogErrors.translate(failure));
+          }
+        });
     return deferred;
   }
 
-  /// Runs the first evaluation for a request, which must handle its own failures.
+  /// Runs the first evaluation for a request in its caller's turn. The result fails with an
+  /// [ApiException] if it gets none.
   ///
   /// @param queryBytes the memory of the query
-  /// @throws ApiException if too many requests are waiting
-  public void execute(long queryBytes, Runnable evaluation) {
-    long bytes = REQUEST_BYTES + queryBytes;
-    long before = waitingBytes.getAndAdd(bytes);
-    if (before > 0 && before + bytes > limitBytes) {
-      waitingBytes.addAndGet(-bytes);
-      throw new ApiException(
-          ErrorKind.OVERLOADED, "too many long queries are waiting; try again later");
-    }
-    execute(() -> {
-      waitingBytes.addAndGet(-bytes);
-      evaluation.run();
-    });
+  public <T> CompletableFuture<T> supply(CallerId caller, long queryBytes, Supplier<T> evaluation) {
+    return turns.run(
+        caller,
+        1,
+        REQUEST_BYTES + queryBytes,
+        () -> CompletableFuture.supplyAsync(evaluation, this::onWorker));
   }
 
   /// Runs an evaluation for waiters that were admitted already.
-  void execute(Runnable evaluation) {
+  void execute(CallerId caller, Runnable evaluation) {
+    turns.executor(caller, this::onWorker).execute(evaluation);
+  }
+
+  private void onWorker(Runnable evaluation) {
     workers.execute(() -> {
       OutputBudget.PROCESS.awaitRoom();
       evaluation.run();

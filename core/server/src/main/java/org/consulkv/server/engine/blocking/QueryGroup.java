@@ -3,6 +3,7 @@ package org.consulkv.server.engine.blocking;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -36,6 +37,10 @@ final class QueryGroup<R> {
 
   private final BlockingQueries engine;
   private final BlockingQuery<R> query;
+
+  /// The caller that has asked first. Long evaluations run in its turns.
+  private final CallerId owner;
+
   private @Nullable WaiterList<R> chains;
   private int size;
   private long greatestAskedIndex;
@@ -66,7 +71,13 @@ final class QueryGroup<R> {
   private long queryBytes;
 
   /// @param queryBytes memory that is counted for the query until the group is closed
-  QueryGroup(BlockingQueries engine, BlockingQuery<R> query, long queryBytes, long restoreIndex) {
+  QueryGroup(
+      BlockingQueries engine,
+      BlockingQuery<R> query,
+      CallerId owner,
+      long queryBytes,
+      long restoreIndex) {
+    this.owner = owner;
     this.queryBytes = queryBytes;
     this.engine = engine;
     this.query = query;
@@ -238,7 +249,7 @@ final class QueryGroup<R> {
       return;
     }
     if (evaluation == null) {
-      engine.evaluator().execute(this::refreshLong);
+      engine.evaluator().execute(owner, this::refreshLong);
       return;
     }
     Indexed<R> result = evaluation.result();

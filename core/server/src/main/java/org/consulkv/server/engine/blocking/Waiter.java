@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.Executor;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.state.Indexed;
 
 /// Receives the result of a blocking query. Exactly one of `answer` and `fail` is called, unless
@@ -8,6 +9,11 @@ import org.consulkv.state.Indexed;
 public interface Waiter<R> {
   /// The waiter's event loop, on which it receives the result.
   Executor executor();
+
+  /// The caller in whose turns long evaluations run. Override it for the requests of clients.
+  default CallerId caller() {
+    return CallerId.SYSTEM;
+  }
 
   /// Receives the result: on the calling thread if it is available immediately, otherwise on
   /// [#executor].

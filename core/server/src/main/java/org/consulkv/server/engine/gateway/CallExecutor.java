@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.ParkedQuery;
@@ -120,17 +121,22 @@ public final class CallExecutor {
 
   private record Wait<T>(
       OperationExecutor operations,
-      Caller caller,
+      Caller asking,
       Read<T> read,
       Executor executor,
       CompletableFuture<Indexed<T>> result)
       implements Waiter<T> {
     @Override
+    public CallerId caller() {
+      return asking.id();
+    }
+
+    @Override
     public void answer(Indexed<T> found) {
       try {
-        Caller current = caller.current();
+        Caller current = asking.current();
         result.complete(
-            current.hasSamePermissionsAs(caller) ? found : operations.read(current, read));
+            current.hasSamePermissionsAs(asking) ? found : operations.read(current, read));
       } catch (RuntimeException denied) {
         fail(denied);
       }

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.ParkedQuery;
@@ -102,6 +103,7 @@ final class ReadRequest<T, R> extends Request.Translated {
   private static final class Wait<R> implements Waiter<R>, ParkedQuery, Runnable {
     private final Reader<R> reader;
     private final Executor executor;
+    private final CallerId id;
     private final Freshness freshness;
     private final @Nullable ReadRequest<?, R> request;
     private final @Nullable Caller caller;
@@ -113,6 +115,7 @@ final class ReadRequest<T, R> extends Request.Translated {
 
     Wait(ReadRequest<?, R> request, Caller caller) {
       reader = request.reader;
+      id = caller.id();
       executor = request.envelope.executor;
       freshness = Objects.requireNonNull(request.freshness);
       boolean hasToken = !caller.accessor().isEmpty();
@@ -187,6 +190,11 @@ final class ReadRequest<T, R> extends Request.Translated {
       if (end()) {
         reader.fail(failure);
       }
+    }
+
+    @Override
+    public CallerId caller() {
+      return id;
     }
 
     @Override

@@ -2,7 +2,6 @@ package org.consulkv.server.engine.operation;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.engine.blocking.BlockingQueries;
-import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
@@ -146,10 +145,5 @@ public final class OperationExecutor {
   /// The number of blocking queries that wait.
   public int waiting() {
     return blocking.parked();
-  }
-
-  /// Runs the evaluation of a long read on another thread, as [QueryEvaluator#execute].
-  public void evaluateLater(long queryBytes, Runnable evaluation) {
-    blocking.evaluator().execute(queryBytes, evaluation);
   }
 }

@@ -65,8 +65,7 @@ public final class PreparedRead<R> {
       return query.version(snapshot);
     }
 
-    /// @throws org.consulkv.state.radix.RowMeter.Exceeded if the read is too long for an event
-    ///   loop; repeat it through [OperationExecutor#evaluateLater]
+    /// @throws org.consulkv.state.radix.RowMeter.Exceeded if the read is too long for an event loop
     public Indexed<R> evaluate(QueryLength length) {
       return QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length);
     }

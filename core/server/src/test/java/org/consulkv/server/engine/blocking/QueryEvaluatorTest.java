@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
@@ -119,19 +123,20 @@ class QueryEvaluatorTest {
   }
 
   @Test
-  void refusesLongQueriesWhileTooManyWaitForTheirEvaluation() {
+  void refusesTheLongQueriesOfAFloodButEvaluatesThatOfAnotherCallerNext() {
     var evaluator = new QueryEvaluator(otherThread, 100_000);
-    for (int round = 0; round < 2; round++) {
-      evaluator.execute(40_000, () -> {});
-      evaluator.execute(40_000, () -> {});
-      assertThatThrownBy(() -> evaluator.execute(40_000, () -> {}))
-          .hasMessageContaining("too many long queries");
-      otherThread.run();
-    }
-
-    evaluator.execute(1_000_000, () -> {}); // any size, if no other one waits
+    var order = new AtomicInteger();
+    var flood =
+        IntStream.range(0, 100)
+            .mapToObj(_ -> evaluator.supply(CallerId.ofToken("greedy"), 0, order::incrementAndGet))
+            .toList();
+    var other = evaluator.supply(CallerId.ofToken("modest"), 0, order::incrementAndGet);
     otherThread.run();
-    assertThat(otherThread.ran).isEqualTo(5);
+
+    assertThat(flood.getLast().exceptionNow())
+        .hasMessageContaining("too many long queries")
+        .hasFieldOrPropertyWithValue("kind", ErrorKind.OVERLOADED);
+    assertThat(other.resultNow()).as("after those that had a thread").isLessThanOrEqualTo(5);
   }
 
   @Test
@@ -164,7 +169,9 @@ class QueryEvaluatorTest {
     var few = new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100, 1);
     ParkedQuery parked = few.ask(new Visiting(100_000), 1, waiter);
     otherThread.run();
-    few.evaluator().execute(0, () -> {});
+    for (int i = 0; i < 5; i++) {
+      var _ = few.evaluator().supply(CallerId.SYSTEM, 0, () -> true);
+    }
 
     parked.expire();
     loop.run();
