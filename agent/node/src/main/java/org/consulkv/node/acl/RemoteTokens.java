@@ -2,15 +2,13 @@ package org.consulkv.node.acl;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AclConfig;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.node.acl.AclCalls.Resolution;
 import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
@@ -47,22 +45,16 @@ public final class RemoteTokens implements TokenSource {
 
   private static final int MOST_TOKENS = 10_000;
 
+  /// The memory of an entry without its rules.
+  private static final int ENTRY_BYTES = 256;
+
   private final Function<RoutedCall, CompletableFuture<Bytes>> servers;
   private final LongSupplier clock;
   private final String downPolicy;
   private final long ttlNanos;
 
-  /// An upper bound of the memory of the cached rules: replaced answers count until the next
-  /// eviction.
-  private long answeredBytes;
-
-  private final Map<String, Known> known =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
-          return size() > MOST_TOKENS;
-        }
-      };
+  private final BoundedCache<String, Known> known =
+      new BoundedCache<>(() -> AclResolver.KEPT_RULES_BYTES, MOST_TOKENS);
 
   /// A server's answer: the permissions of the token; empty if there is no such token.
   ///
@@ -266,7 +258,7 @@ public final class RemoteTokens implements TokenSource {
     Known token;
     CompletableFuture<Void> done = new CompletableFuture<>();
     synchronized (this) {
-      token = known.computeIfAbsent(secret, _ -> new Known());
+      token = known.computeIfAbsent(secret, ENTRY_BYTES, _ -> new Known());
       if (isDown(token)) {
         return Optional.empty();
       }
@@ -284,14 +276,14 @@ public final class RemoteTokens implements TokenSource {
             .apply(question)
             .thenApply(RemoteTokens::decode)
             .whenComplete((answer, failure) -> {
-              answered(token, answer, failure);
+              answered(secret, token, answer, failure);
               done.complete(null);
             });
     return Optional.of(done);
   }
 
   private synchronized void answered(
-      Known token, @Nullable Answer answer, @Nullable Throwable failure) {
+      String secret, Known token, @Nullable Answer answer, @Nullable Throwable failure) {
     token.asking = null;
     token.failed = failure != null || answer == null;
     if (failure != null || answer == null) {
@@ -301,23 +293,9 @@ public final class RemoteTokens implements TokenSource {
       token.answer = answer;
       token.answeredNanos = clock.getAsLong();
     }
-    answeredBytes += token.memoryBytes();
-    if (answeredBytes > AclResolver.KEPT_RULES_BYTES) {
-      evictRules(token);
-    }
-  }
-
-  /// Removes the least recently used tokens until the rules of the others fill at most half of
-  /// their memory.
-  private void evictRules(Known needed) {
-    answeredBytes = known.values().stream().mapToLong(Known::memoryBytes).sum();
-    Iterator<Known> eldest = known.values().iterator();
-    while (answeredBytes > AclResolver.KEPT_RULES_BYTES / 2 && eldest.hasNext()) {
-      Known token = eldest.next();
-      if (!token.equals(needed) && token.asking == null) {
-        answeredBytes -= token.memoryBytes();
-        eldest.remove();
-      }
+    Known present = known.peek(secret);
+    if (present == null || present.equals(token)) { // otherwise a later question has replaced it
+      known.put(secret, token, ENTRY_BYTES + token.memoryBytes());
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.node.cache.CacheEntry.DeferredActions;
 import org.consulkv.node.cache.CacheEntry.Waiter;
 import org.consulkv.node.cache.CachedResponse.Freshness;
@@ -35,7 +36,7 @@ public final class AgentCache<A> implements AutoCloseable {
   private final Timers timers;
   private final RandomSource randomSource;
   private final Function<Bytes, FetchResult<A>> reader;
-  private final CacheEntries<A> entries;
+  private final BoundedCache<Object, CacheEntry<A>> entries;
   private boolean sweepScheduled;
   private boolean closed;
 
@@ -50,7 +51,7 @@ public final class AgentCache<A> implements AutoCloseable {
     this.limits = limits;
     this.counters = counters;
     this.reader = reader;
-    entries = new CacheEntries<>(limits);
+    entries = new BoundedCache<>(limits.bytes(), limits.entries());
     this.clock = clock;
     this.timers = timers;
     this.randomSource = randomSource;
@@ -114,14 +115,13 @@ public final class AgentCache<A> implements AutoCloseable {
 
   private CacheEntry<A> entry(
       Object key, Fetcher fetch, boolean watched, DeferredActions deferred) {
-    CacheEntry<A> known = entries.read(key);
+    CacheEntry<A> known = entries.touch(key);
     if (known == null) {
       if (closed) {
         throw new ApiException(ErrorKind.OVERLOADED, "this agent is stopping");
       }
       known = new CacheEntry<>(key, fetch, watched, limits.rate(clock.nanos()));
-      entries.add(known);
-      close(entries.takeExcess(), deferred);
+      keep(known, deferred);
       fetch(known, 0, deferred);
       if (!sweepScheduled) {
         sweepScheduled = true;
@@ -213,8 +213,9 @@ public final class AgentCache<A> implements AutoCloseable {
       CacheEntry<A> entry, FetchResult<A> fetchResult, long sinceNanos, DeferredActions deferred) {
     long nowNanos = clock.nanos();
     long before = entry.held == null ? 0 : entry.held.index();
+    long bytesBefore = entry.bytes();
     boolean idle = entry.failures == 0 && before == fetchResult.index();
-    entries.hold(entry, fetchResult, nowNanos);
+    entry.hold(fetchResult, nowNanos);
     entry
         .takeServed(before)
         .forEach(waiter ->
@@ -225,14 +226,26 @@ public final class AgentCache<A> implements AutoCloseable {
       long next = Math.max(1, fetchResult.index());
       deferred.add(() -> fetchAfter(Duration.ofNanos(pause), entry, next));
     }
-    close(entries.takeExcess(), deferred);
+    if (entry.bytes() != bytesBefore) {
+      keep(entry, deferred);
+    }
+  }
+
+  /// Counts an entry with its present size, and closes those for which there is no room.
+  private void keep(CacheEntry<A> entry, DeferredActions deferred) {
+    if (entries.fits(entry.bytes())) {
+      close(entries.put(entry.key, entry, entry.bytes()), deferred);
+    } else {
+      entries.remove(entry.key);
+      close(List.of(entry), deferred);
+    }
   }
 
   private void failed(CacheEntry<A> entry, Throwable failure, DeferredActions deferred) {
     long nowNanos = clock.nanos();
     FetchResult<A> held = entry.held;
     if (held == null || isDenied(failure)) {
-      entries.remove(entry);
+      entries.remove(entry.key);
       entry.held = null;
       entry.end(failure, nowNanos, deferred);
     } else if (entry.watched) {
@@ -258,16 +271,30 @@ public final class AgentCache<A> implements AutoCloseable {
     DeferredActions deferred = new DeferredActions();
     synchronized (this) {
       long nowNanos = clock.nanos();
-      List<CacheEntry<A>> unread = entries.takeUnread(nowNanos);
+      List<CacheEntry<A>> unread =
+          entries.values().stream()
+              .filter(entry -> leftNanos(entry, nowNanos) <= 0 && entry.waiters.isEmpty())
+              .toList();
+      unread.forEach(entry -> entries.remove(entry.key));
       unread.forEach(_ -> counters.expired().add(1));
       close(unread, deferred);
       sweepScheduled = entries.size() > 0;
       if (sweepScheduled) {
-        Duration next = Duration.ofNanos(entries.nextNanos(nowNanos));
+        Duration next =
+            Duration.ofNanos(
+                entries.values().stream()
+                    .mapToLong(entry -> leftNanos(entry, nowNanos))
+                    .filter(left -> left > 0)
+                    .min()
+                    .orElse(limits.unread().toNanos()));
         deferred.add(() -> timers.after(next, this::sweep));
       }
     }
     deferred.run();
+  }
+
+  private long leftNanos(CacheEntry<A> entry, long nowNanos) {
+    return limits.unread().toNanos() - (nowNanos - entry.readNanos);
   }
 
   private void close(List<CacheEntry<A>> taken, DeferredActions deferred) {
@@ -287,7 +314,8 @@ public final class AgentCache<A> implements AutoCloseable {
     DeferredActions deferred = new DeferredActions();
     synchronized (this) {
       closed = true;
-      close(entries.takeAll(), deferred);
+      close(entries.values(), deferred);
+      entries.clear();
     }
     deferred.run();
   }

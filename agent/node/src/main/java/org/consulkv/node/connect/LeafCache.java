@@ -6,10 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
@@ -72,8 +71,7 @@ public final class LeafCache implements AutoCloseable {
   private final Consumer<CounterMetric> count;
   private final int maxEntries;
 
-  /// The least recently used entry comes first.
-  private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private final BoundedCache<Key, Entry> entries;
 
   /// Entries without a valid certificate, and those that have waited for half of their
   /// certificate's remaining life.
@@ -124,6 +122,8 @@ public final class LeafCache implements AutoCloseable {
     this.worker = worker;
     this.count = count;
     this.maxEntries = maxEntries;
+    entries =
+        new BoundedCache<>(() -> Long.MAX_VALUE, maxEntries, entry -> !entry.waiters.isEmpty());
     rootWatch =
         WatchLoop.of(
                 "root_watch",
@@ -137,7 +137,7 @@ public final class LeafCache implements AutoCloseable {
 
   /// The cached certificate, unless it has expired.
   public synchronized Optional<Leaf> cached(String service, String token) {
-    return Optional.ofNullable(entries.get(new Key(service, token))).flatMap(this::valid);
+    return Optional.ofNullable(entries.touch(new Key(service, token))).flatMap(this::valid);
   }
 
   /// Returns the cached certificate if it has another index, and otherwise the next one. An index
@@ -175,19 +175,18 @@ public final class LeafCache implements AutoCloseable {
     if (closed) {
       throw stopping();
     }
-    if (entries.size() >= maxEntries && !entries.containsKey(key)) {
-      remove(
-          entries.values().stream()
-              .filter(entry -> entry.waiters.isEmpty())
-              .findFirst()
-              .orElseThrow(() ->
-                  new ApiException(
-                      ErrorKind.TOO_MANY_REQUESTS,
-                      "too many leaf certificates are in use on this agent (limit "
-                          + maxEntries
-                          + ")")));
+    Entry entry = entries.touch(key);
+    if (entry == null) {
+      entry = new Entry(key);
+      entries.put(key, entry, 0).forEach(this::remove);
+      if (entries.size() > maxEntries) {
+        entries.remove(key);
+        throw new ApiException(
+            ErrorKind.TOO_MANY_REQUESTS,
+            "too many leaf certificates are in use on this agent (limit " + maxEntries + ")");
+      }
     }
-    return entries.computeIfAbsent(key, Entry::new);
+    return entry;
   }
 
   private void startRequests() {
@@ -359,7 +358,7 @@ public final class LeafCache implements AutoCloseable {
         Duration.ofNanos(
             perSecond == 0 ? 0 : Math.min(MAX_RENEWAL_PAUSE.toNanos(), (long) (1e9 / perSecond)));
     timers.after(random.around(ROTATION_DELAY), this::renewRotated);
-    if (entries.isEmpty()) {
+    if (entries.size() == 0) {
       rootWatch.stop();
     }
     return new WatchLoop.Next(caIndex, WATCH_PAUSE);
@@ -397,7 +396,7 @@ public final class LeafCache implements AutoCloseable {
   }
 
   private synchronized void rootsFailed(Throwable cause) {
-    if (entries.isEmpty()) {
+    if (entries.size() == 0) {
       rootWatch.stop();
     } else {
       LOG.atWarn()
@@ -425,7 +424,7 @@ public final class LeafCache implements AutoCloseable {
   public synchronized void clear() {
     rotating = false;
     var cleared = new ApiException(ErrorKind.OVERLOADED, "the leaf certificates were reset");
-    List.copyOf(entries.values()).forEach(entry -> fail(entry, cleared));
+    entries.values().forEach(entry -> fail(entry, cleared));
   }
 
   private static ApiException stopping() {
@@ -437,6 +436,6 @@ public final class LeafCache implements AutoCloseable {
     closed = true;
     rootWatch.close();
     ApiException stopping = stopping();
-    List.copyOf(entries.values()).forEach(entry -> fail(entry, stopping));
+    entries.values().forEach(entry -> fail(entry, stopping));
   }
 }

@@ -159,7 +159,7 @@ class AgentCacheTest {
 
   @Test
   void removesTheAnswerThatWasNotReadForLongest() {
-    cache = cache(new CacheLimits(2, 1000, Duration.ofDays(3), CacheConfig.DEFAULT));
+    cache = cache(new CacheLimits(2, () -> 1000, Duration.ofDays(3), CacheConfig.DEFAULT));
     FakeServers others = new FakeServers();
     now();
     cache.watched("l", others, 0, MINUTE).join();
@@ -175,7 +175,7 @@ class AgentCacheTest {
 
   @Test
   void staysWithinTheLimitOfBytes() {
-    cache = cache(new CacheLimits(100, 5, Duration.ofDays(3), CacheConfig.DEFAULT));
+    cache = cache(new CacheLimits(100, () -> 5, Duration.ofDays(3), CacheConfig.DEFAULT));
     now();
     cache.watched("l", new FakeServers(), 0, MINUTE).join();
     assertThat(cache.size()).isEqualTo(2);
@@ -193,7 +193,7 @@ class AgentCacheTest {
 
   @Test
   void countsTheSizeOfKeys() {
-    cache = cache(new CacheLimits(100, 1000, Duration.ofDays(3), CacheConfig.DEFAULT));
+    cache = cache(new CacheLimits(100, () -> 1000, Duration.ofDays(3), CacheConfig.DEFAULT));
     for (int i = 0; i < 20; i++) {
       cache.watched(new LongKey(i), new FakeServers(), 0, MINUTE).join();
       assertThat(cache.size()).isLessThanOrEqualTo(3);

@@ -2,15 +2,14 @@ package org.consulkv.consulrpc.route;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.function.LongSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.pki.Blake2b;
 import org.consulkv.server.discovery.catalog.ProxyJson;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
-import org.jspecify.annotations.Nullable;
 
 /// Remembers the settings of proxies as Consul's agents sent them. An agent registers a service
 /// again unless it reads back exactly that, but the state stores a normal form: it has no empty
@@ -19,13 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// This is a cache. A server that lacks an entry gets it from the registration that the agent
 /// repeats once, which changes nothing in the catalog.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe.
 public final class RegisteredProxies {
   private static final long ENTRY_BYTES = 256;
 
-  private final long maxBytes;
-  private final SequencedMap<Key, String> sent = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private final BoundedCache<Key, String> sent;
 
   /// A digest of the node, the id and the stored settings, so an entry ends when they change.
   private record Key(Bytes digest) {
@@ -37,22 +34,17 @@ public final class RegisteredProxies {
     }
   }
 
-  public RegisteredProxies(long maxBytes) {
-    this.maxBytes = maxBytes;
+  public RegisteredProxies(LongSupplier limitBytes) {
+    sent = new BoundedCache<>(limitBytes);
   }
 
   /// Call it after the registration was accepted.
   ///
   /// @param json the settings as they were sent
   public void remember(String node, String id, Proxy stored, String json) {
-    put(Key.of(node, id, stored), json);
-  }
-
-  private synchronized void put(Key key, String json) {
-    String before = sent.put(key, json);
-    bytes += size(json) - (before == null ? 0 : size(before));
-    while (bytes > maxBytes) {
-      bytes -= size(sent.pollFirstEntry().getValue());
+    long bytes = ENTRY_BYTES + json.length();
+    if (sent.fits(bytes)) {
+      sent.put(Key.of(node, id, stored), json, bytes);
     }
   }
 
@@ -60,15 +52,7 @@ public final class RegisteredProxies {
   String json(Service service) {
     Proxy stored = service.mesh().proxy();
     String known =
-        service.kind().isEmpty() ? null : get(Key.of(service.node(), service.id(), stored));
+        service.kind().isEmpty() ? null : sent.get(Key.of(service.node(), service.id(), stored));
     return known == null ? new String(ProxyJson.PROXY.bytes(stored), UTF_8) : known;
-  }
-
-  private synchronized @Nullable String get(Key key) {
-    return sent.get(key);
-  }
-
-  private static long size(String json) {
-    return ENTRY_BYTES + json.length();
   }
 }

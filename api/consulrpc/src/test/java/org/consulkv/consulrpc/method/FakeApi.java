@@ -37,7 +37,7 @@ final class FakeApi {
           return CompletableFuture.completedFuture(ApiCalls.API.encodeResponse(response));
         });
     var methods = new Methods(consul, new ApiClient(agent, "dc1"), "dc1");
-    CatalogMethods.addTo(methods, new RegisteredProxies(1 << 20));
+    CatalogMethods.addTo(methods, new RegisteredProxies(() -> 1 << 20));
     ConfigMethods.addTo(methods);
     MeshMethods.addTo(methods);
   }

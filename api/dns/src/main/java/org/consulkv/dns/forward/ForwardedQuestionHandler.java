@@ -21,6 +21,7 @@ import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.AuditTrail;
@@ -71,7 +72,7 @@ public final class ForwardedQuestionHandler {
     this.queries = queries;
     this.serial = serial;
     this.servers = servers;
-    responses = new ServiceResponses(clock::nanos);
+    responses = new ServiceResponses(clock::nanos, HeapShare.DNS_AGENT_CACHE::bytes);
   }
 
   public void addTo(RpcMethods services) {

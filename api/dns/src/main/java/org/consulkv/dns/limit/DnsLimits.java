@@ -31,9 +31,7 @@ public final class DnsLimits {
   /// Number of cached responses, for each event loop.
   public static final int CACHED_ANSWERS = 4096;
 
-  /// Bytes of the cached responses and their queries, for each event loop.
-  public static final long CACHED_BYTES =
-      HeapShare.DNS_ANSWERS.bytes() / Runtime.getRuntime().availableProcessors();
+  private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
   /// Questions that wait for the servers of one datacenter, and those that wait for a recursor, for
   /// each event loop.
@@ -52,4 +50,9 @@ public final class DnsLimits {
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
   private DnsLimits() {}
+
+  /// Bytes of the cached responses and their queries, for each event loop.
+  public static long cachedBytes() {
+    return HeapShare.DNS_ANSWERS.bytes() / PROCESSORS;
+  }
 }

@@ -2,11 +2,10 @@ package org.consulkv.dns.listener;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsResponse;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +23,10 @@ final class AnswerCache {
 
   private static final int ID_BYTES = 2;
 
-  private final Map<Key, DnsResponse> answers = new HashMap<>();
+  private final BoundedCache<Key, DnsResponse> answers =
+      new BoundedCache<>(DnsLimits::cachedBytes, DnsLimits.CACHED_ANSWERS);
   private final Key probe = new Key(new byte[DnsLimits.QUESTION_BYTES]);
   private @Nullable Version version;
-  private long bytes;
 
   /// Selects the version of the data that later calls refer to. Empties the cache if it is another
   /// one.
@@ -38,7 +37,7 @@ final class AnswerCache {
         || held.zone() != zone
         || !held.caller().isResolvedAs(caller)
         || !held.lastChange().equals(lastChange)) {
-      clear();
+      answers.clear();
       version = new Version(zone, caller, lastChange);
     }
   }
@@ -56,22 +55,13 @@ final class AnswerCache {
 
   void put(byte[] message, boolean tcp, DnsResponse response) {
     int length = message.length - ID_BYTES;
-    if (length > DnsLimits.QUESTION_BYTES) {
+    if (length > DnsLimits.QUESTION_BYTES || !answers.fits(response.bytes())) {
       return;
     }
-    if (answers.size() >= DnsLimits.CACHED_ANSWERS
-        || bytes + response.bytes() + length > DnsLimits.CACHED_BYTES) {
-      clear();
-    }
+
     Key key = new Key(Arrays.copyOfRange(message, ID_BYTES, message.length));
     key.set(length, tcp);
-    answers.put(key, response);
-    bytes += response.bytes() + length;
-  }
-
-  private void clear() {
-    answers.clear();
-    bytes = 0;
+    answers.put(key, response, (long) response.bytes() + length);
   }
 
   /// The bytes of a query. The object for look-ups is reused; those in the map do not change.

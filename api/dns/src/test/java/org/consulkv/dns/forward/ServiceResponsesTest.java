@@ -27,7 +27,7 @@ class ServiceResponsesTest {
   private final TestCatalog catalog =
       new TestCatalog().node("a", "10.0.0.1").instance("a", "web", 80);
   private long nanos;
-  private final ServiceResponses responses = new ServiceResponses(() -> nanos);
+  private final ServiceResponses responses = new ServiceResponses(() -> nanos, () -> 64 << 20);
   private DnsConfig dns = catalog.config().dns();
   private int built;
   private int restores;

@@ -1,25 +1,23 @@
 package org.consulkv.http.read;
 
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.function.LongSupplier;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
+import org.consulkv.limits.cache.BoundedCache;
 
 /// The most recent queries with `?cached`. Consul reports `X-Cache: HIT` from the second request
 /// on.
 ///
-/// Threading: guarded by its own lock.
+/// Threading: thread-safe. Two simultaneous first requests may both be misses.
 final class CachedReadHistory {
   private static final int LIMIT = 8192;
 
-  private final long limitBytes;
-  private final LinkedHashMap<Object, Long> bytesOfQueries = new LinkedHashMap<>(64, 0.75f, true);
-  private long bytes;
+  private final BoundedCache<Object, Boolean> queries;
 
   /// @param limitBytes limits the memory of all queries together
-  CachedReadHistory(long limitBytes) {
-    this.limitBytes = limitBytes;
+  CachedReadHistory(LongSupplier limitBytes) {
+    queries = new BoundedCache<>(limitBytes, LIMIT);
   }
 
   /// Adds to the options whether the response counts as cached, and for how long it may be returned
@@ -47,18 +45,15 @@ final class CachedReadHistory {
         .withoutLeaderFor(watched ? CacheControl.FOREVER : control.oldest());
   }
 
-  synchronized boolean record(Object query, long queryBytes) {
-    Long known = bytesOfQueries.put(query, queryBytes);
-    bytes += queryBytes - (known == null ? 0 : known);
-    Iterator<Long> oldest = bytesOfQueries.values().iterator();
-    while (bytesOfQueries.size() > LIMIT || bytes > limitBytes) {
-      bytes -= oldest.next();
-      oldest.remove();
+  boolean record(Object query, long queryBytes) {
+    boolean known = queries.get(query) != null;
+    if (!known && queries.fits(queryBytes)) {
+      queries.put(query, true, queryBytes);
     }
-    return known != null;
+    return known;
   }
 
-  synchronized long sizeBytes() {
-    return bytes;
+  long sizeBytes() {
+    return queries.usedBytes();
   }
 }

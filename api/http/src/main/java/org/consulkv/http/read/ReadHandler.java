@@ -37,9 +37,9 @@ public final class ReadHandler {
   private final Supplier<ReplicaStatus.Contact> contact;
   private final WaitTimes times;
   private final Counter queries;
-  private final ResponseCache responseCache = new ResponseCache(HeapShare.ANSWERS.bytes());
+  private final ResponseCache responseCache = new ResponseCache(HeapShare.RESPONSES::bytes);
   private final CachedReadHistory cachedReads =
-      new CachedReadHistory(HeapShare.QUESTIONS_ASKED.bytes());
+      new CachedReadHistory(HeapShare.CACHED_READS::bytes);
 
   /// @param contact reports when this agent last heard from the leader
   public ReadHandler(

@@ -25,7 +25,7 @@ public final class ChangeFeeds {
 
   private final Map<FeedKey, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
-  private final PassingSets passingSets = new PassingSets(HeapShare.PASSING_SETS.bytes());
+  private final PassingSets passingSets = new PassingSets(HeapShare.PASSING_SETS::bytes);
 
   public ChangeFeeds(ReadHandler reading) {
     this.reading = reading;

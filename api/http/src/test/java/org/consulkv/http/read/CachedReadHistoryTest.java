@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class CachedReadHistoryTest {
-  private final CachedReadHistory history = new CachedReadHistory(1000);
+  private final CachedReadHistory history = new CachedReadHistory(() -> 1000);
 
   @Test
   void remembersQueries() {

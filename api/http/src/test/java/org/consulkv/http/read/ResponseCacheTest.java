@@ -14,7 +14,7 @@ class ResponseCacheTest {
 
   private static final long LIMIT_BYTES = 16 << 20;
 
-  private final ResponseCache answers = new ResponseCache(LIMIT_BYTES);
+  private final ResponseCache answers = new ResponseCache(() -> LIMIT_BYTES);
 
   private record TestQuery(int number, int bytes) {
     Indexed<ReadResult<String>> evaluate() {

@@ -18,14 +18,14 @@ public enum HeapShare {
   CHANGE_LOG(128, 16L << 20),
 
   /// Encoded responses to reads, with their queries.
-  ANSWERS(32, 64L << 20),
+  RESPONSES(32, 64L << 20),
 
   /// An encoded response that is shared by coalesced blocking queries. Longer ones are encoded for
   /// each client.
   SHARED_ANSWER(128, 8L << 20),
 
   /// Requests with `?cached`.
-  QUESTIONS_ASKED(128, 16L << 20),
+  CACHED_READS(128, 16L << 20),
 
   /// The names of the keys that were sent to streams of passing keys.
   PASSING_SETS(128, 32L << 20),

@@ -6,19 +6,19 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.consulkv.base.digest.Sha256;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.kv.KvEntry;
-import org.jspecify.annotations.Nullable;
 
 /// The sets of passing keys that a server has sent to streams, so that it can send the difference
 /// to the next one. They have no values. Those that were not used for the longest time are dropped.
 ///
-/// Threading: guarded by its own lock, which is not held while keys are compared.
+/// Threading: thread-safe.
 public final class PassingSets {
   /// The memory of a set without its keys.
   private static final int SET_BYTES = 512;
@@ -26,23 +26,24 @@ public final class PassingSets {
   /// The memory of a key without its name. Names count because they outlive deleted entries.
   private static final int KEY_BYTES = 64;
 
-  private final long limitBytes;
-  private final LinkedHashMap<Id, Versions> sets = new LinkedHashMap<>(16, 0.75f, true);
-  private long bytes;
+  private final BoundedCache<Id, Versions> sets;
 
   /// A digest comes from the client. With the prefix and the scope, it cannot select keys that the
   /// client may not read.
   private record Id(Key prefix, String scope, String digest) {}
 
-  public PassingSets(long limitBytes) {
-    this.limitBytes = limitBytes;
+  public PassingSets(LongSupplier limitBytes) {
+    sets = new BoundedCache<>(limitBytes);
   }
 
   /// Keeps a set, if it fits, and returns its digest, which is the same on all servers.
   String add(ChangeView view, List<KvEntry> entries) {
     Id id = new Id(view.prefix(), view.scope(), digest(view, entries));
-    if (get(id) == null) {
-      put(id, new Versions(view.prefix(), entries));
+    if (sets.get(id) == null) {
+      var set = new Versions(view.prefix(), entries);
+      if (sets.fits(set.bytes)) {
+        sets.put(id, set, set.bytes);
+      }
     }
     return id.digest();
   }
@@ -50,21 +51,8 @@ public final class PassingSets {
   /// The changes from a set to these entries, as one group; empty if the set is not known.
   Optional<List<KvChange>> changes(
       ChangeView view, String digest, List<KvEntry> entries, long index) {
-    return Optional.ofNullable(get(new Id(view.prefix(), view.scope(), digest)))
+    return Optional.ofNullable(sets.get(new Id(view.prefix(), view.scope(), digest)))
         .map(old -> old.changesTo(entries, index));
-  }
-
-  private synchronized @Nullable Versions get(Id id) {
-    return sets.get(id);
-  }
-
-  private synchronized void put(Id id, Versions set) {
-    if (set.bytes <= limitBytes && sets.putIfAbsent(id, set) == null) {
-      bytes += set.bytes;
-      while (bytes > limitBytes) {
-        bytes -= sets.pollFirstEntry().getValue().bytes;
-      }
-    }
   }
 
   private static String digest(ChangeView view, List<KvEntry> entries) {

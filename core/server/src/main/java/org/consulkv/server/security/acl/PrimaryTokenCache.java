@@ -1,14 +1,13 @@
 package org.consulkv.server.security.acl;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -53,30 +52,32 @@ public final class PrimaryTokenCache implements AutoCloseable {
   private final AclSettings settings;
   private final String downPolicy;
   private final Duration ttl;
-  private final long limitBytes;
 
-  /// The least recently used entry is the first.
-  private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
+  /// Tokens that are being resolved are not evicted.
+  private final BoundedCache<String, Entry> entries;
 
   private final Set<String> unconfirmed = new HashSet<>();
-  private long rulesBytes;
   private boolean reachable = true;
   private boolean closed;
 
   private static final class Entry {
+    private final String secret;
     private @Nullable ResolvedToken resolved;
     private ChangeSignal change = new ChangeSignal();
     private @Nullable CompletableFuture<Void> call;
     private @Nullable Scheduled timer;
     private boolean failed;
     private long usedNanos;
-    private long rulesBytes;
+
+    Entry(String secret) {
+      this.secret = secret;
+    }
   }
 
   /// @param settings of a secondary datacenter
   public PrimaryTokenCache(
       PrimaryDatacenter primary, Clock clock, Timers timers, AclSettings settings) {
-    this(primary, clock, timers, settings, AclResolver.KEPT_RULES_BYTES);
+    this(primary, clock, timers, settings, () -> AclResolver.KEPT_RULES_BYTES);
   }
 
   /// @param limitBytes maximum memory of the rules; beyond it, the least recently used tokens are
@@ -86,8 +87,12 @@ public final class PrimaryTokenCache implements AutoCloseable {
       Clock clock,
       Timers timers,
       AclSettings settings,
-      long limitBytes) {
-    this.limitBytes = limitBytes;
+      LongSupplier limitBytes) {
+    entries =
+        new BoundedCache<>(
+            limitBytes,
+            MAX_TOKENS,
+            entry -> entry.call != null || unconfirmed.contains(entry.secret));
     this.primary = primary;
     this.clock = clock;
     this.timers = timers;
@@ -106,7 +111,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
     if (entry == null) {
       return null;
     }
-    use(secret, entry);
+    entry.usedNanos = clock.nanos();
     if (entry.resolved != null) {
       entry.resolved = entry.resolved.unchangedSince(index);
     }
@@ -116,24 +121,21 @@ public final class PrimaryTokenCache implements AutoCloseable {
   /// Resolves the token in the primary datacenter, unless the last attempt failed. Never fails.
   CompletableFuture<Void> refresh(String secret) {
     Entry entry;
+    List<ChangeSignal> evicted = List.of();
     synchronized (this) {
       entry = entries.get(secret);
       if (entry == null && hasRoomFor(secret)) {
-        entry = new Entry();
-        entries.put(secret, entry);
+        entry = new Entry(secret);
+        evicted = keep(entry, 0);
         unconfirmed.add(secret);
       }
       if (entry == null || entry.failed) {
         return CompletableFuture.completedFuture(null);
       }
-      use(secret, entry);
+      entry.usedNanos = clock.nanos();
     }
+    evicted.forEach(ChangeSignal::signal);
     return fetch(secret, entry).copy();
-  }
-
-  private void use(String secret, Entry entry) {
-    entry.usedNanos = clock.nanos();
-    entries.putLast(secret, entry);
   }
 
   private boolean hasRoomFor(String secret) {
@@ -145,7 +147,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
   private CompletableFuture<Void> fetch(String secret, Entry entry) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     synchronized (this) {
-      if (closed || !entry.equals(entries.get(secret))) {
+      if (closed || !entry.equals(entries.peek(secret))) {
         return CompletableFuture.completedFuture(null);
       }
       if (entry.call != null) {
@@ -165,7 +167,9 @@ public final class PrimaryTokenCache implements AutoCloseable {
               failure == null ? answered(secret, entry, found) : failed(secret, entry, failure);
           change.ifPresent(ChangeSignal::signal);
           done.complete(null);
-          evict().forEach(ChangeSignal::signal);
+          if (failure == null && found.isPresent()) {
+            resize(entry, found.get().authorizer().memoryBytes()).forEach(ChangeSignal::signal);
+          }
         });
     return done;
   }
@@ -178,9 +182,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
     }
     unconfirmed.remove(secret);
     entry.failed = false;
-    long bytes = found.get().authorizer().memoryBytes();
-    rulesBytes += bytes - entry.rulesBytes;
-    entry.rulesBytes = bytes;
+
     schedule(secret, entry, ttl);
     return update(entry, Optional.of(found.get().token()), found.get().authorizer());
   }
@@ -228,22 +230,18 @@ public final class PrimaryTokenCache implements AutoCloseable {
   private Optional<ChangeSignal> remove(String secret, Entry entry) {
     entries.remove(secret);
     unconfirmed.remove(secret);
-    rulesBytes -= entry.rulesBytes;
+
     return Optional.of(entry.change);
   }
 
-  /// Keeps tokens that are being resolved, and the one that was used last.
-  private synchronized List<ChangeSignal> evict() {
-    List<ChangeSignal> changes = new ArrayList<>();
-    if (rulesBytes > limitBytes) {
-      for (String secret : List.copyOf(entries.keySet()).subList(0, entries.size() - 1)) {
-        Entry entry = entries.get(secret);
-        if (rulesBytes > limitBytes - limitBytes / 8 && entry != null && entry.call == null) {
-          remove(secret, entry).ifPresent(changes::add);
-        }
-      }
-    }
-    return changes;
+  /// Counts the rules of a token, unless it was removed meanwhile.
+  private synchronized List<ChangeSignal> resize(Entry entry, long bytes) {
+    return entry.equals(entries.peek(entry.secret)) ? keep(entry, bytes) : List.of();
+  }
+
+  /// Returns the signals of the tokens that were evicted for this one.
+  private List<ChangeSignal> keep(Entry entry, long bytes) {
+    return entries.put(entry.secret, entry, bytes).stream().map(evicted -> evicted.change).toList();
   }
 
   /// Returns the signal to fire if the token has changed.

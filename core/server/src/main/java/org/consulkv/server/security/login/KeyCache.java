@@ -4,13 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,14 +39,8 @@ final class KeyCache {
   private static final int MAX_SETS = 1_000;
 
   private final Clock clock;
-  private final Map<Source, KeySet> sets =
-      Collections.synchronizedMap(
-          new LinkedHashMap<>() {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Source, KeySet> eldest) {
-              return size() > MAX_SETS;
-            }
-          });
+  private final BoundedCache<Source, KeySet> sets =
+      new BoundedCache<>(() -> Long.MAX_VALUE, MAX_SETS);
 
   KeyCache(Clock clock) {
     this.clock = clock;
@@ -88,7 +80,7 @@ final class KeyCache {
     Source source =
         new Source(
             discovers ? config.discoveryUrl() : config.jwksUrl(), discovers, config.certificates());
-    return sets.computeIfAbsent(source, KeySet::new);
+    return sets.computeIfAbsent(source, 0, KeySet::new);
   }
 
   /// The keys of one source.

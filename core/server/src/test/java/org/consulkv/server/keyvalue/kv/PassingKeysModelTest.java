@@ -92,7 +92,7 @@ class PassingKeysModelTest {
   void aStreamHasExactlyThePassingKeys(Gen gen) {
     var model = new Model();
     boolean remembers = gen.onceIn(2);
-    var sets = new PassingSets(remembers ? 1 << 20 : 700);
+    var sets = new PassingSets(() -> remembers ? 1 << 20 : 700);
     Map<Key, KvEntry> copy = new TreeMap<>();
     String known = "";
     for (int step = 0; step < 100; step++) {

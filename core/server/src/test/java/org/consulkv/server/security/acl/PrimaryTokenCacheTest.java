@@ -118,7 +118,8 @@ class PrimaryTokenCacheTest {
 
   @Test
   void removesTheLeastRecentlyUsedTokensWhenTheirRulesTakeTooMuchMemory() {
-    var cache = new PrimaryTokenCache(servers, servers.time, servers.time, servers.settings, 1);
+    var cache =
+        new PrimaryTokenCache(servers, servers.time, servers.time, servers.settings, () -> 1);
     String first = servers.token(READ).secret();
     String second = servers.token(READ).secret();
     cache.refresh(first).join();
@@ -176,7 +177,8 @@ class PrimaryTokenCacheTest {
   /// They would miss its revocation otherwise.
   @Test
   void notifiesBlockingQueriesWhenTheirTokenIsEvicted() {
-    var cache = new PrimaryTokenCache(servers, servers.time, servers.time, servers.settings, 1);
+    var cache =
+        new PrimaryTokenCache(servers, servers.time, servers.time, servers.settings, () -> 1);
     String first = servers.token(READ).secret();
     cache.refresh(first).join();
     Watch watch = Objects.requireNonNull(cache.get(first, 1)).onChange(() -> {});
