@@ -24,6 +24,29 @@ export function operatorTests() {
     assert.deepEqual(await (await fetch(`${agent.url}/v1/internal/ui/agents`)).json(), []);
   });
 
+  browserTest("shows the load of a token and the largest folders, and limits the token", async (page) => {
+    const greedy = await agent.token("greedy", 'key_prefix "bulky/" { policy = "read" }');
+    const read = async () =>
+      (await fetch(`${agent.url}/v1/kv/bulky/a/1`, { method: "GET", headers: { "X-Consul-Token": greedy.SecretID } }))
+        .status;
+    await agent.put("kv/bulky/a/1", "x".repeat(5000));
+    await agent.put("kv/bulky/a/2", "x");
+    await visit(page, "load");
+    await until("the token's row", async () => (await read()) === 200 && row(page, "greedy").isVisible());
+
+    await press(page, "Limit greedy");
+    await page.getByLabel("Requests per second").fill("1");
+    await submit(page, "Set limit");
+    await until("a refusal", async () => (await read()) === 429);
+    await follow(page, "bulky/");
+    await see(row(page, "bulky/a/"), /2\s*5(\.\d)? kB/);
+    await press(page, "Remove the limit of greedy");
+    await submit(page, "Remove");
+    await see(page, "No token has a limit");
+    assert.deepEqual(await Promise.all([read(), read(), read()]), [200, 200, 200]);
+    await agent.call("DELETE", "kv/bulky/?recurse");
+  });
+
   browserTest("names the cause of a sick server and the next step", async (page, test) => {
     const state = await agent.json("operator/autopilot/state");
     const Condition = { State: "stalled", Cause: "hung-disk", Detail: "for 3s", Advice: "check the volume" };

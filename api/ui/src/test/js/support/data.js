@@ -111,6 +111,7 @@ export async function addShop(agent) {
     ["servers", "servers", "Failure tolerance"],
     ["agents", "agents", "Servers alive"],
     ["metrics", "metrics", "Mean latency"],
+    ["load", "load", "Largest folders and keys"],
     ["latency", "latency", "From ams-app-1"],
     ["snapshots", "snapshots", "No snapshots are scheduled"],
     ["intentions", "intentions?from=web&to=payments", "may not call"],

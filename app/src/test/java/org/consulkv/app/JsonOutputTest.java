@@ -64,7 +64,9 @@ class JsonOutputTest {
     "maint,, repair",
     "members,, alive",
     "operator autopilot get-config,, MinQuorum",
+    "operator limit list,, []",
     "operator raft list-peers,, Leader",
+    "operator top,, Prefixes",
     "operator usage instances,, Nodes",
     "troubleshoot ports, -ports=1, Open"
   })

@@ -24,6 +24,7 @@ import org.consulkv.node.connect.CaCalls;
 import org.consulkv.node.connect.ConfigCalls;
 import org.consulkv.node.diagnostics.DiagnosticsCalls;
 import org.consulkv.node.keycheck.KeyCheckCalls;
+import org.consulkv.node.load.LoadCalls;
 import org.consulkv.node.maintenance.MaintenanceCalls;
 import org.consulkv.node.query.QueryCalls;
 import org.consulkv.node.sync.CatalogCalls;
@@ -62,6 +63,7 @@ public class CallsFuzzTest extends FuzzTarget {
           ConfigCalls.class,
           DnsCalls.class,
           KeyCheckCalls.class,
+          LoadCalls.class,
           MaintenanceCalls.class,
           MemberCalls.class,
           QueryCalls.class,

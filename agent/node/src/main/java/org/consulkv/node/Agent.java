@@ -12,6 +12,7 @@ import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.diagnostics.Diagnostics;
 import org.consulkv.node.event.UserEvents;
+import org.consulkv.node.load.ClusterLoad;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
@@ -109,6 +110,9 @@ public interface Agent extends AutoCloseable {
 
   /// Examines this agent and its servers.
   Diagnostics diagnostics();
+
+  /// As [ClusterLoad#report].
+  CompletableFuture<ClusterLoad.Report> callers(String token);
 
   /// Controls the use of the servers by Consul's agents; empty without `consul_clients.enabled`.
   default Optional<Takeover> takeover() {

@@ -29,6 +29,7 @@ import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.load.ClusterLoad;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
@@ -305,6 +306,15 @@ record ClusterNode(
             new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));
     diagnostics.addTo(rpcMethods);
     return diagnostics;
+  }
+
+  /// Assembles the report of the servers' callers. A server also offers its own to other agents.
+  ClusterLoad startLoad(ClusterMembership cluster, Clock clock) {
+    var load =
+        new ClusterLoad(
+            cluster.self().name(), server(), new ServerLinks(cluster, servers, rpc, clock));
+    load.addTo(rpcMethods);
+    return load;
   }
 
   /// Transfers leadership and completes open requests. Completes when this agent may stop, and

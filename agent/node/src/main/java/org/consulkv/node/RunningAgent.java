@@ -25,6 +25,7 @@ import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.FileDescriptorLimit;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.lifecycle.Version;
+import org.consulkv.node.load.ClusterLoad;
 import org.consulkv.node.local.LocalService;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
@@ -62,6 +63,7 @@ public final class RunningAgent implements Agent {
   private final UserEvents events;
   private final DatacenterKeyrings keyrings;
   private final Diagnostics diagnostics;
+  private final ClusterLoad load;
   private final Optional<Takeover> takeover;
   private final ServiceIdentities identities;
   private final MaintenanceRelay maintenance;
@@ -120,6 +122,7 @@ public final class RunningAgent implements Agent {
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
     takeover = node.startTakeover(this::config, cluster, metrics, () -> ended.complete(0));
     diagnostics = node.startDiagnostics(this::config, cluster, identities, dependencies.clock());
+    load = node.startLoad(cluster, dependencies.clock());
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -278,6 +281,11 @@ public final class RunningAgent implements Agent {
   @Override
   public KeyringOperations keyrings() {
     return keyrings;
+  }
+
+  @Override
+  public CompletableFuture<ClusterLoad.Report> callers(String token) {
+    return load.report(token);
   }
 
   @Override

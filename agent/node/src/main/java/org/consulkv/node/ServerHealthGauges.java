@@ -3,6 +3,7 @@ package org.consulkv.node;
 import java.time.Instant;
 import java.util.EnumSet;
 import org.consulkv.node.cluster.ClusterMembership;
+import org.consulkv.node.load.CallerGauges;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
@@ -20,6 +21,7 @@ final class ServerHealthGauges {
   static void register(
       Metrics metrics, Server server, ClusterMembership cluster, String datacenter) {
     StateGauges.register(metrics, server.reads()::uncheckedSnapshot, datacenter);
+    CallerGauges.register(metrics, server.load()::rates);
     metrics.gauge(GaugeMetric.RAFT_APPLIED_INDEX, () -> server.status().appliedIndex());
     metrics.gauge(GaugeMetric.RAFT_LAST_INDEX, () -> server.status().lastLogIndex());
     metrics.gauge(GaugeMetric.RAFT_COMMIT_INDEX, () -> server.status().commitIndex());

@@ -65,10 +65,14 @@ import org.consulkv.cli.migrate.MigrateSwitch;
 import org.consulkv.cli.operator.AutopilotGetConfig;
 import org.consulkv.cli.operator.AutopilotSetConfig;
 import org.consulkv.cli.operator.AutopilotState;
+import org.consulkv.cli.operator.LimitDelete;
+import org.consulkv.cli.operator.LimitList;
+import org.consulkv.cli.operator.LimitSet;
 import org.consulkv.cli.operator.RaftListPeers;
 import org.consulkv.cli.operator.RaftRecover;
 import org.consulkv.cli.operator.RaftRemovePeer;
 import org.consulkv.cli.operator.RaftTransferLeader;
+import org.consulkv.cli.operator.Top;
 import org.consulkv.cli.operator.UsageInstances;
 import org.consulkv.cli.snapshot.SnapshotDecode;
 import org.consulkv.cli.snapshot.SnapshotInspect;
@@ -183,10 +187,14 @@ final class CommandTable {
           "operator autopilot get-config",
           "operator autopilot set-config",
           "operator autopilot state",
+          "operator limit delete",
+          "operator limit list",
+          "operator limit set",
           "operator raft list-peers",
           "operator raft recover",
           "operator raft remove-peer",
           "operator raft transfer-leader",
+          "operator top",
           "operator usage instances",
           "reload",
           "rtt",
@@ -320,6 +328,10 @@ final class CommandTable {
       case "operator autopilot get-config" -> new AutopilotGetConfig();
       case "operator autopilot set-config" -> new AutopilotSetConfig();
       case "operator autopilot state" -> new AutopilotState();
+      case "operator limit delete" -> new LimitDelete();
+      case "operator limit list" -> new LimitList();
+      case "operator limit set" -> new LimitSet();
+      case "operator top" -> new Top();
       case "operator usage instances" -> new UsageInstances();
       case "rtt" -> new Rtt();
       case "services deregister" -> new ServicesDeregister(agent.hclReader());

@@ -127,6 +127,7 @@ final class HelpPages {
       case "migrate" -> "Moves the data of a running Consul cluster to consul-kv";
       case "operator" -> "Inspects and repairs the group of servers";
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
+      case "operator limit" -> "Limits the rates of tokens";
       case "operator raft" -> "Shows and changes the members and the leader of the Raft group";
       case "operator usage" -> "Shows the size of the catalog";
       case "secure" -> "Prepares a cluster with access control and encryption";

@@ -53,6 +53,7 @@ import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
 import org.consulkv.http.listener.StreamBudget;
 import org.consulkv.http.openapi.OpenApiRoute;
+import org.consulkv.http.operator.LoadRoutes;
 import org.consulkv.http.operator.OperatorRoutes;
 import org.consulkv.http.operator.TakeoverRoutes;
 import org.consulkv.http.operator.UsageRoute;
@@ -314,6 +315,7 @@ public final class HttpServer implements AutoCloseable {
     new BrowsingRoutes(reading).addTo(routes);
     new OperatorRoutes(reading).addTo(routes);
     new UsageRoute(reading, config.datacenter(), agent::datacenters).addTo(routes);
+    new LoadRoutes(reading, agent::callers).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
     new SnapshotRoutes(reading, spool(agent)).addTo(routes);
     var filters = new LocalFilters(QueryEvaluator.newWorkers());

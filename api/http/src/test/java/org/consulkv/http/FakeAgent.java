@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.release.Release;
 import org.consulkv.checks.AliasSource;
@@ -31,6 +32,7 @@ import org.consulkv.node.diagnostics.Diagnostics.ServerDiagnostics;
 import org.consulkv.node.diagnostics.DiagnosticsCalls;
 import org.consulkv.node.event.UserEvent;
 import org.consulkv.node.event.UserEvents;
+import org.consulkv.node.load.ClusterLoad;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
@@ -186,6 +188,11 @@ final class FakeAgent implements Agent {
   }
 
   @Override
+  public CompletableFuture<ClusterLoad.Report> callers(String token) {
+    return CompletableFuture.completedFuture(new ClusterLoad.Report(List.of(), List.of()));
+  }
+
+  @Override
   public Diagnostics diagnostics() {
     var own =
         new DiagnosticsCalls.AgentDiagnostics(
@@ -291,6 +298,9 @@ final class FakeAgent implements Agent {
 
       @Override
       public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
+
+      @Override
+      public void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values) {}
 
       @Override
       public MetricsHistory history() {

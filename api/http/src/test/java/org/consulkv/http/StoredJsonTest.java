@@ -89,6 +89,8 @@ class StoredJsonTest {
           BindingTables.BINDINGS,
           BindingTables.STATUSES,
           BindingTables.OUTPUTS,
+          // It is shown with the description of its token.
+          AclTables.TOKEN_LIMITS,
           // It is shown as details of checks.
           CheckHistory.TABLE,
           // Private keys; responses are computed from the certificates.

@@ -34,8 +34,11 @@ import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.capacity.PinnedRows;
 import org.consulkv.server.engine.capacity.StoreCapacity;
 import org.consulkv.server.engine.gateway.CallExecutor;
+import org.consulkv.server.engine.gateway.CallerMeter;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.ServerTokens;
+import org.consulkv.server.engine.load.CallerLoad;
+import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.CommandQueue;
 import org.consulkv.server.engine.log.CommandStamper;
@@ -82,6 +85,8 @@ public final class Server implements AutoCloseable {
   private final CommandProposer writes;
   private final BlockingQueries blockingQueries;
   private final PeriodicTask eviction;
+  private final CallerLoad load;
+  private final PeriodicTask loadSampling;
   private final Clock clock;
   private final Capabilities capabilities;
   private final OperationExecutor operations;
@@ -128,6 +133,9 @@ public final class Server implements AutoCloseable {
         new BlockingQueries(
             reads::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
     eviction = BlockingQueryEviction.start(log.health(), reads, blockingQueries, timers);
+    load = new CallerLoad(clock);
+    loadSampling = PeriodicTask.every("caller_load", timers, CallerLoad.INTERVAL, load::sample);
+    loadSampling.startAfter(CallerLoad.INTERVAL);
     this.clock = clock;
     var probes = new ProbePermissions(context.pool());
     var engine =
@@ -164,6 +172,7 @@ public final class Server implements AutoCloseable {
             context.primaryDatacenter(),
             tokens,
             context.requestLimit(),
+            new CallerMeter(load, new TokenLimiter(reads::uncheckedSnapshot, clock)),
             engine);
     var queries =
         new PreparedQueries(
@@ -357,6 +366,11 @@ public final class Server implements AutoCloseable {
     return reads;
   }
 
+  /// The recent requests of each caller.
+  public CallerLoad load() {
+    return load;
+  }
+
   public ServerTokens tokens() {
     return tokens;
   }
@@ -452,6 +466,7 @@ public final class Server implements AutoCloseable {
   @Override
   public void close() {
     eviction.close();
+    loadSampling.close();
     capabilities.coordinates().close();
     capabilities.aclResolver().disconnect();
     duties.stop();

@@ -12,6 +12,9 @@ public final class StateVersion {
   /// Checks of keys can take their target from the value, and belong to the servers. Since 1.1.0.
   public static final int KEY_PROBES = 2;
 
+  /// Tokens can have a limit of their rate. Since 1.1.0.
+  public static final int TOKEN_LIMITS = 2;
+
   private StateVersion() {}
 
   /// The latest version that this release supports.

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.node.cluster.ClusterMembership;
@@ -55,7 +56,36 @@ public record ServerLinks(
   }
 
   CompletableFuture<List<ServerDiagnostics>> examine(String token, Duration timeout) {
-    return all(others().stream().map(server -> examine(server, token, timeout)).toList());
+    Instant sent = clock.now();
+    return callAll(
+        EXAMINE.name(),
+        EXAMINE.encodeRequest(new DiagnosticsQuery(token)),
+        timeout,
+        (node, encoded) -> {
+          AgentDiagnostics diagnostics = EXAMINE.decodeResponse(encoded);
+          long offset = leastOffsetMillis(sent, diagnostics.timeMillis(), clock.now());
+          return new ServerDiagnostics(node, diagnostics, offset, "");
+        },
+        (node, error) -> new ServerDiagnostics(node, null, 0, error));
+  }
+
+  /// Sends a request, which may contain a token, to each server.
+  ///
+  /// @param answered receives the name of a server and its response
+  /// @param failed receives the name of a server and the reason
+  public <T> CompletableFuture<List<T>> callAll(
+      String method,
+      Bytes request,
+      Duration timeout,
+      BiFunction<String, Bytes, T> answered,
+      BiFunction<String, String, T> failed) {
+    return all(
+        others().stream()
+            .map(server ->
+                callVerified(server, method, request, timeout)
+                    .thenApply(response -> answered.apply(server.name(), response))
+                    .exceptionally(failure -> failed.apply(server.name(), reason(failure))))
+            .toList());
   }
 
   /// Whether TLS refuses a server for the dates of its certificate.
@@ -122,22 +152,12 @@ public record ServerLinks(
         : new Connections("", (int) nanos.getCount() + lost, lost, nanos.getMin() / 1000);
   }
 
-  private CompletableFuture<ServerDiagnostics> examine(
-      Member server, String token, Duration timeout) {
+  private CompletableFuture<Bytes> callVerified(
+      Member server, String method, Bytes request, Duration timeout) {
     InetSocketAddress address = address(server, serverPort(server));
-    if (verified.servers().stream().noneMatch(known -> known.address().equals(address))) {
-      return CompletableFuture.completedFuture(
-          new ServerDiagnostics(server.name(), null, 0, "it has not answered this agent yet"));
-    }
-    Instant sent = clock.now();
-    return rpc.call(
-            address, EXAMINE.name(), EXAMINE.encodeRequest(new DiagnosticsQuery(token)), timeout)
-        .thenApply(encoded -> {
-          AgentDiagnostics diagnostics = EXAMINE.decodeResponse(encoded);
-          long offset = leastOffsetMillis(sent, diagnostics.timeMillis(), clock.now());
-          return new ServerDiagnostics(server.name(), diagnostics, offset, "");
-        })
-        .exceptionally(failure -> new ServerDiagnostics(server.name(), null, 0, reason(failure)));
+    return verified.servers().stream().anyMatch(known -> known.address().equals(address))
+        ? rpc.call(address, method, request, timeout)
+        : CompletableFuture.failedFuture(new IOException("it has not answered this agent yet"));
   }
 
   /// The other clock was read at some time during the call, so a slow call shows no offset.

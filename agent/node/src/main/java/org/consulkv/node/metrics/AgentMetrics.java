@@ -6,6 +6,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.node.metrics.Metrics.Sample;
@@ -48,6 +50,8 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private final ConcurrentMap<MeterName, Meter> samples = new ConcurrentHashMap<>();
   private final AtomicInteger meterCount = new AtomicInteger();
   private final ConcurrentMap<MeterName, DoubleSupplier> gauges = new ConcurrentHashMap<>();
+  private final ConcurrentMap<GaugeMetric, Supplier<Map<String, Double>>> gaugeFamilies =
+      new ConcurrentHashMap<>();
   private Instant started;
   private @Nullable MetricsDump last;
 
@@ -89,6 +93,11 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   @Override
   public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {
     gauges.put(MeterName.of(metric, labels), value);
+  }
+
+  @Override
+  public void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values) {
+    gaugeFamilies.put(metric, values);
   }
 
   @Override
@@ -239,8 +248,11 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   /// The gauges that pass the filters and have a value, sorted.
   private Map<MeterName, Double> readGauges() {
     Map<MeterName, Double> values = new LinkedHashMap<>();
-    for (MeterName name : shown(gauges)) {
-      double value = Objects.requireNonNull(gauges.get(name)).getAsDouble();
+    Map<MeterName, DoubleSupplier> all = new HashMap<>(gauges);
+    gaugeFamilies.forEach((metric, family) ->
+        family.get().forEach((label, value) -> all.put(MeterName.of(metric, label), () -> value)));
+    for (MeterName name : shown(all)) {
+      double value = Objects.requireNonNull(all.get(name)).getAsDouble();
       if (!Double.isNaN(value)) {
         values.put(name, value);
       }

@@ -22,6 +22,16 @@ public enum GaugeMetric implements Metric {
       "servers",
       "Servers whose checksum of the data differs from this one's. Not in Consul."),
   CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Responses in the agent's cache."),
+  CALLERS_BUSY(
+      "callers.busy",
+      "requests",
+      "Average number of requests in progress, for the ten callers with the most. Not in Consul.",
+      "caller"),
+  CALLERS_REQUESTS(
+      "callers.requests",
+      "requests/s",
+      "Recent rate of requests, for the ten callers with the highest. Not in Consul.",
+      "caller"),
   HOST_CPU_IDLE("host.cpu.idle", "%", "Time in which a processor was idle.", "cpu"),
   HOST_CPU_IOWAIT(
       "host.cpu.iowait",

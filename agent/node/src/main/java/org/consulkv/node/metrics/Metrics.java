@@ -1,7 +1,9 @@
 package org.consulkv.node.metrics;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
 /// recording is fast, but looking them up is slow.
@@ -20,6 +22,11 @@ public interface Metrics {
   /// Registers a gauge whose value is read whenever metrics are read. The gauge is omitted while
   /// its value is NaN.
   void gauge(GaugeMetric metric, DoubleSupplier value, String... labels);
+
+  /// Registers gauges whose one label has changing values. The caller bounds their number.
+  ///
+  /// @param values by the value of the label; read whenever metrics are read
+  void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values);
 
   MetricsDump dump();
 

@@ -35,6 +35,11 @@ class MetricsReferenceTest {
       List.of(
           new Topic(
               "Health of the servers", "autopilot|server|members", "Only servers report these."),
+          new Topic(
+              "Callers",
+              "callers",
+              "Each server reports [its heaviest callers](load.md#callers), and the sum of the rest"
+                  + " as `other`."),
           new Topic("Stored data", "state", "Each server reports its own copy."),
           new Topic(
               "Keys, sessions, catalog and queries",

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.LimitConfig;
 import org.consulkv.node.metrics.CounterMetric;
@@ -125,6 +126,9 @@ class RpcRateLimiterTest {
 
     @Override
     public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {}
+
+    @Override
+    public void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values) {}
 
     @Override
     public MetricsHistory history() {

@@ -2,6 +2,7 @@ package org.consulkv.cli.snapshot;
 
 import java.util.Iterator;
 import java.util.List;
+import org.consulkv.cli.command.ByteSize;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
@@ -37,10 +38,11 @@ final class InspectText {
     terminal.print(row(width, heading, "Count", "Size"));
     terminal.print(row(width, RULE, RULE, RULE));
     for (SnapshotContents.Total total : totals) {
-      terminal.print(row(width, total.name(), Long.toString(total.count()), size(total.bytes())));
+      terminal.print(
+          row(width, total.name(), Long.toString(total.count()), ByteSize.format(total.bytes())));
     }
     terminal.print(row(width, RULE, RULE, RULE));
-    terminal.print(row(width, "Total", "", size(SnapshotContents.bytes(totals))));
+    terminal.print(row(width, "Total", "", ByteSize.format(SnapshotContents.bytes(totals))));
   }
 
   private static String row(int width, String name, String count, String size) {
@@ -49,19 +51,6 @@ final class InspectText {
 
   private static String column(String cell, int width) {
     return cell + " ".repeat(Math.max(1, width - cell.length()));
-  }
-
-  /// Formats a size in the largest unit that results in 1 or more, with up to one decimal.
-  static String size(long bytes) {
-    String[] units = {"B", "KB", "MB", "GB", "TB"};
-    int unit = 0;
-    double amount = bytes;
-    while (amount >= 1024 && unit < units.length - 1) {
-      amount /= 1024;
-      unit++;
-    }
-    long tenths = Math.round(amount * 10);
-    return tenths / 10 + (tenths % 10 == 0 ? "" : "." + tenths % 10) + units[unit];
   }
 
   static void printJson(JsonObject meta, SnapshotContents contents, Terminal terminal) {

@@ -42,6 +42,38 @@ class OperatorReportsTest {
   }
 
   @Test
+  void showsTheHeaviestCallersAndPrefixesAndNamesSkippedServers() {
+    agent.on(
+        "GET /v1/operator/top/callers",
+        200,
+        """
+        {"Servers": [{"Node": "a", "Error": ""}, {"Node": "b", "Error": "timed out"}], "Callers": [
+          {"Kind": "address", "Name": "10.0.0.1", "Busy": 2, "Writes": 1, "Waiting": 0},
+          {"Kind": "other", "Name": "", "Writes": 2, "Waiting": 0},
+          {"Kind": "token", "Name": "t", "Description": "ci", "Limit": 5, "Writes": 7.25, "Waiting": 3}]}
+        """);
+    agent.on(
+        "GET /v1/operator/top/prefixes?prefix=&stale=",
+        200,
+        """
+        {"Keys": 9, "Bytes": 4096, "Partial": true, "Prefixes": [{"Prefix": "a/", "Keys": 2, "Bytes": 2048}]}
+        """);
+
+    assertThat(shell.run("operator", "top", "-sort=writes", "-rows=2")).isZero();
+
+    assertThat(shell.out().replaceAll(" +", " ").lines())
+        .containsExactly(
+            "Caller Busy Reads/s Writes/s Refused/s Waiting Limit Description",
+            "t 0.000 0.0 7.3 0.0 3 5/s ci",
+            "(other) 0.000 0.0 2.0 0.0 0 -",
+            "",
+            "Prefix Keys Size",
+            "a/ 2 2KB",
+            "(total) >9 >4KB");
+    assertThat(shell.err()).isEqualTo("Skipped server b: timed out\n");
+  }
+
+  @Test
   void sumsTheUsageOfAllDatacenters() {
     String one =
         """

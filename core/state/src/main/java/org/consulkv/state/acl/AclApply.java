@@ -36,7 +36,8 @@ public final class AclApply {
       case Bootstrap bootstrap -> bootstrap(txn, bootstrap);
       case Create create -> create(txn, create.entry());
       case Update update -> update(txn, update.entry());
-      case DeleteToken token -> delete(txn, AclTables.TOKENS, AclTables.ACCESSOR, token.accessor());
+      case DeleteToken token -> deleteToken(txn, token.accessor());
+      case AclCommand.LimitToken limit -> limit(txn, limit);
       case DeletePolicy policy -> delete(txn, AclTables.POLICIES, AclTables.POLICY_ID, policy.id());
       case DeleteRole role -> delete(txn, AclTables.ROLES, AclTables.ROLE_ID, role.id());
       case DeleteAuthMethod method -> deleteMethod(txn, method.name(), _ -> true);
@@ -46,7 +47,7 @@ public final class AclApply {
       case DeleteBindingRule rule ->
           delete(txn, AclTables.BINDING_RULES, AclTables.RULE_ID, rule.id());
       case RemoveExpired expired -> {
-        expired(txn, expired.now()).forEach(token -> txn.remove(AclTables.TOKENS, token));
+        expired(txn, expired.now()).forEach(token -> deleteToken(txn, token.accessor()));
         yield new Deleted();
       }
     };
@@ -108,7 +109,7 @@ public final class AclApply {
   }
 
   private static Outcome replicate(Transaction txn, AclCommand.Replicate changes) {
-    changes.deletedTokens().forEach(id -> delete(txn, AclTables.TOKENS, AclTables.ACCESSOR, id));
+    changes.deletedTokens().forEach(id -> deleteToken(txn, id));
     changes.deletedRoles().forEach(id -> delete(txn, AclTables.ROLES, AclTables.ROLE_ID, id));
     changes
         .deletedPolicies()
@@ -116,7 +117,12 @@ public final class AclApply {
     for (AclEntry entry : changes.entries()) {
       long created = existing(txn, entry).map(AclEntry::createIndex).orElse(txn.index());
       switch (entry) {
-        case Token token -> delete(txn, AclTables.TOKENS, AclTables.SECRET, token.secret());
+        case Token token -> {
+          txn.first(AclTables.SECRET, token.secret())
+              .filter(other -> !other.accessor().equals(token.accessor()))
+              .ifPresent(other -> deleteToken(txn, other.accessor()));
+          delete(txn, AclTables.TOKENS, AclTables.SECRET, token.secret());
+        }
         case Policy policy -> delete(txn, AclTables.POLICIES, AclTables.POLICY_NAME, policy.name());
         case Role role -> delete(txn, AclTables.ROLES, AclTables.ROLE_NAME, role.name());
         case AuthMethod _, BindingRule _ -> {} // Their only unique key is the primary key.
@@ -183,6 +189,23 @@ public final class AclApply {
         : "";
   }
 
+  private static Outcome limit(Transaction txn, AclCommand.LimitToken limit) {
+    if (limit.rate() <= 0) {
+      return delete(txn, AclTables.TOKEN_LIMITS, AclTables.LIMITED, limit.accessor());
+    }
+    if (txn.first(AclTables.ACCESSOR, limit.accessor()).isEmpty()) {
+      return new Outcome.Failed(
+          "Cannot find token \"" + limit.accessor() + "\" in this datacenter");
+    }
+    txn.put(AclTables.TOKEN_LIMITS, new TokenLimit(limit.accessor(), limit.rate(), txn.index()));
+    return new AclOutcome.Limited();
+  }
+
+  private static Outcome deleteToken(Transaction txn, AclId accessor) {
+    delete(txn, AclTables.TOKEN_LIMITS, AclTables.LIMITED, accessor);
+    return delete(txn, AclTables.TOKENS, AclTables.ACCESSOR, accessor);
+  }
+
   private static <T, K> Outcome delete(Transaction txn, Table<T> table, Index<T, K> index, K key) {
     txn.first(index, key).ifPresent(row -> txn.remove(table, row));
     return new Deleted();
@@ -201,7 +224,7 @@ public final class AclApply {
 
   private static Outcome deleteMethod(Transaction txn, String name, Predicate<Token> owned) {
     List<Token> tokens = txn.all(AclTables.CREATED_BY, name, WatchSet.NONE).toList();
-    tokens.stream().filter(owned).forEach(token -> txn.remove(AclTables.TOKENS, token));
+    tokens.stream().filter(owned).forEach(token -> deleteToken(txn, token.accessor()));
     List<BindingRule> rules = txn.all(AclTables.RULE_METHOD, name, WatchSet.NONE).toList();
     rules.forEach(rule -> txn.remove(AclTables.BINDING_RULES, rule));
     return delete(txn, AclTables.AUTH_METHODS, AclTables.METHOD_NAME, name);

@@ -11,6 +11,9 @@ public sealed interface AclOutcome extends Outcome {
   /// The entry does not exist.
   record Deleted() implements AclOutcome {}
 
+  /// The token has the limit.
+  record Limited() implements AclOutcome {}
+
   /// The first management token exists already.
   ///
   /// @param resetIndex the index that an operator has to give to bootstrap again

@@ -24,6 +24,15 @@ public final class AclQueries {
     return of(view, AclTables.TOKENS, view.first(AclTables.SECRET, secret, watches));
   }
 
+  public static Optional<TokenLimit> limit(StateView view, AclId accessor) {
+    return view.first(AclTables.LIMITED, accessor, WatchSet.NONE);
+  }
+
+  /// In the order of the accessors.
+  public static Indexed<List<TokenLimit>> limits(StateView view, WatchSet watches) {
+    return of(view, AclTables.TOKEN_LIMITS, view.everything(AclTables.LIMITED, watches).toList());
+  }
+
   /// Which tokens to list.
   ///
   /// @param policy only tokens that are linked to it, if present

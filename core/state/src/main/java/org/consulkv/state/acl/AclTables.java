@@ -29,6 +29,12 @@ public final class AclTables {
   public static final Table<Token> TOKENS =
       Table.of(13, AclCodec.TOKEN, Token::modifyIndex, ACCESSOR, SECRET, CREATED_BY, EXPIRATION);
 
+  static final Index<TokenLimit, AclId> LIMITED =
+      Index.unique("accessor", TokenLimit::accessor, AclId::encoded);
+
+  public static final Table<TokenLimit> TOKEN_LIMITS =
+      Table.of(34, AclCodec.TOKEN_LIMIT, TokenLimit::modifyIndex, LIMITED);
+
   static final Index<Policy, AclId> POLICY_ID = Index.unique("id", Policy::id, AclId::encoded);
   static final Index<Policy, String> POLICY_NAME =
       Index.unique("name", Policy::name, Index::nameKey);

@@ -61,7 +61,8 @@ public final class Tables {
               BindingTables.STATUSES,
               BindingTables.OUTPUTS,
               SyncTable.TABLE,
-              ReapedFolders.TABLE));
+              ReapedFolders.TABLE,
+              AclTables.TOKEN_LIMITS));
 
   private Tables() {}
 }

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateVersion;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.acl.AclCommand.Bootstrap;
 import org.consulkv.state.acl.AclCommand.Create;
@@ -276,6 +278,46 @@ class AclApplyTest {
     assertThat(AclQueries.roles(state, WatchSet.NONE, Optional.of(id(1))).value())
         .map(Role::id)
         .containsExactly(id(3));
+  }
+
+  @Test
+  void removesALimitWithItsTokenHoweverThatIsRemoved() {
+    driver.apply(new Command.RaiseVersion(StateVersion.TOKEN_LIMITS), new Create(method("ci")));
+    for (Token token :
+        List.of(
+            token(1, "a"),
+            token(2, "b"),
+            token(3, "c"),
+            token(4, "d"),
+            expiring(5, NOW),
+            login(6, "ci"))) {
+      driver.apply(new Create(token), new AclCommand.LimitToken(token.accessor(), 10));
+    }
+    assertThat(limited()).hasSize(6);
+
+    driver.apply(
+        new DeleteToken(id(1)),
+        new AclCommand.Replicate(
+            List.of(token(7, "c"), token(4, "d")), List.of(id(2)), List.of(), List.of()),
+        new Update(token(4, "d")),
+        new AclCommand.RemoveExpired(NOW),
+        new AclCommand.DeleteAuthMethod("ci"));
+
+    assertThat(limited()).containsExactly(id(4));
+  }
+
+  @Test
+  void refusesToLimitATokenThatDoesNotExist() {
+    driver.apply(new Command.RaiseVersion(StateVersion.TOKEN_LIMITS));
+    assertThat(driver.apply(new AclCommand.LimitToken(id(1), 10)))
+        .isInstanceOf(Outcome.Failed.class);
+    assertThat(limited()).isEmpty();
+  }
+
+  private List<AclId> limited() {
+    return driver.store.snapshot().rows(AclTables.TOKEN_LIMITS).toList().stream()
+        .map(TokenLimit::accessor)
+        .toList();
   }
 
   private static Role role(int id, String name) {

@@ -190,7 +190,8 @@ class CallBoundsTest {
               "operator = \"write\"", secret -> Message.of(1, secret, 2, "ec", 3, publicKey));
       case "members.is-agent" ->
           Example.of("operator = \"write\"", secret -> Message.of(1, secret, 2, "load-1"));
-      case "vitals.examine" -> Example.of("operator = \"read\"", secret -> Message.of(1, secret));
+      case "load.callers", "vitals.examine" ->
+          Example.of("operator = \"read\"", secret -> Message.of(1, secret));
       case "keyring" -> Example.of("keyring = \"read\"", secret -> Message.of(1, 1, 5, secret));
       default -> throw new AssertionError("add an example of " + method + " to this test");
     };

@@ -17,6 +17,7 @@ const PATHS = {
   agents: "M12 3h0M4 9h0M20 9h0M7 20h0M17 20h0M12 3l8 6-3 11H7L4 9zM4 9l13 11M20 9 7 20",
   menu: "M4 6h16M4 12h16M4 18h16",
   metrics: "M4 4v16h16M8 15l4-5 3 3 5-6",
+  load: "M4 6h16M4 12h10M4 18h5",
   latency: `${CIRCLE}M12 7v5l3 2`,
   snapshots: "M3 4h18v5H3zM5 9v11h14V9M10 13h4",
   key: "M8 12a4 4 0 1 0 0 8 4 4 0 0 0 0-8M11 13l9-9M16 8l3 3",

@@ -47,6 +47,7 @@ export const SECTIONS = [
   },
   { id: "agents", title: "Agents", icon: "agents", load: () => import("../cluster/agents-page.js") },
   { id: "metrics", title: "Metrics", icon: "metrics", shortcut: "m", load: () => import("../cluster/metrics-page.js") },
+  { id: "load", title: "Load", icon: "load", load: () => import("../cluster/load-page.js") },
   { id: "latency", title: "Latency", icon: "latency", load: () => import("../cluster/latency-page.js") },
   { id: "snapshots", title: "Snapshots", icon: "snapshots", load: () => import("../cluster/snapshots-page.js") },
   {

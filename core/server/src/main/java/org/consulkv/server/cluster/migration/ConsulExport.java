@@ -196,6 +196,8 @@ public final class ConsulExport {
         report.omit("checks of keys", "the keys are saved, also those that are not passing", rows);
       } else if (rows > 0 && table == FenceTable.TABLE) {
         report.omit("fencing numbers", "the locks are saved without them", rows);
+      } else if (rows > 0 && table == AclTables.TOKEN_LIMITS) {
+        report.omit("rate limits of tokens", "the tokens are saved without them", rows);
       } else if (rows > 0) {
         report.omit("rows of " + table.name(), UNSUPPORTED, rows);
       }

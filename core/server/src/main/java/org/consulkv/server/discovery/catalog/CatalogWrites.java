@@ -16,6 +16,10 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.radix.WatchSet;
 
 /// The only way for clients and agents to register and deregister.
 public final class CatalogWrites {
@@ -37,6 +41,20 @@ public final class CatalogWrites {
       if (request instanceof Register register) {
         RegistrationValidator.requireBounded(register);
       }
+    }
+
+    /// True if an agent reports the results of checks that are registered already.
+    @Override
+    public boolean isEssential(Context context) {
+      return automatic
+          && request instanceof Register register
+          && !register.checks().isEmpty()
+          && register.checks().stream().allMatch(check -> exists(context.snapshot(), check));
+    }
+
+    private static boolean exists(Snapshot state, Check check) {
+      var id = new NodeScopedId(check.node(), check.id());
+      return state.first(CatalogTables.CHECK_ID, id, WatchSet.NONE).isPresent();
     }
 
     /// The permission depends on the owners of the entries, so each attempt checks it.

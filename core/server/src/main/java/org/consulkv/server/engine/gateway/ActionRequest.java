@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -17,6 +18,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request.Translated
   final CompletableFuture<R> result = new CompletableFuture<>();
   private final Gateway gateway;
   private final Action<R> action;
+  private long startNanos;
 
   ActionRequest(Gateway gateway, Envelope envelope, Action<R> action, QueryOptions options) {
     super(envelope, action, options);
@@ -26,6 +28,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request.Translated
 
   @Override
   void run(Context context) {
+    startNanos = counters().nowNanos();
     // The executor may be the event loop of a server's connection, where the parsing of a large
     // policy would delay heartbeats.
     CompletableFuture<R> outcome =
@@ -38,13 +41,18 @@ final class ActionRequest<R extends @Nullable Object> extends Request.Translated
 
   @Override
   public void accept(R value, @Nullable Throwable failure) {
+    counters().addBusySince(startNanos);
     if (failure == null) {
       result.complete(value);
     } else if (forward() != null && LogErrors.isNoLeader(failure)) {
       freshness = null; // the next leader may have a newer state
       gateway.resume(this, failure);
     } else {
-      result.completeExceptionally(AsyncErrors.cause(failure));
+      Throwable cause = AsyncErrors.cause(failure);
+      if (CallerLoad.isRefusal(cause)) {
+        counters().countRefusal();
+      }
+      result.completeExceptionally(cause);
     }
   }
 

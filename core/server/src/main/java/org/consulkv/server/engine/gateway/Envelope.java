@@ -5,6 +5,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.TokenSource;
@@ -45,6 +46,9 @@ public final class Envelope {
 
   /// Whether nothing has been awaited since `caller` was authenticated.
   boolean isCallerCurrent;
+
+  /// Those of the caller; null until the request has been counted.
+  CallerLoad.@Nullable Counters counters;
 
   Freshness freshness = Freshness.CURRENT;
 

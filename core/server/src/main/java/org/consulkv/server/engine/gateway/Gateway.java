@@ -37,8 +37,16 @@ public final class Gateway {
   /// Null on a client agent.
   private final @Nullable Engine engine;
 
+  /// Null on a client agent.
+  private final @Nullable CallerMeter meter;
+
   private Gateway(
-      TokenSource tokens, RequestLimit limit, Routing routing, @Nullable Engine engine) {
+      TokenSource tokens,
+      RequestLimit limit,
+      Routing routing,
+      @Nullable CallerMeter meter,
+      @Nullable Engine engine) {
+    this.meter = meter;
     this.tokens = tokens;
     this.limit = limit;
     this.routing = routing;
@@ -47,17 +55,23 @@ public final class Gateway {
 
   /// @param primary the primary datacenter; empty if it is this one
   public static Gateway ofServer(
-      String datacenter, String primary, TokenSource tokens, RequestLimit limit, Engine engine) {
-    return new Gateway(tokens, limit, new Routing(datacenter, primary, engine.reads()), engine);
+      String datacenter,
+      String primary,
+      TokenSource tokens,
+      RequestLimit limit,
+      CallerMeter meter,
+      Engine engine) {
+    return new Gateway(
+        tokens, limit, new Routing(datacenter, primary, engine.reads()), meter, engine);
   }
 
   public static Gateway ofClientAgent(String datacenter, TokenSource tokens) {
-    return new Gateway(tokens, RequestLimit.NONE, new Routing(datacenter, "", null), null);
+    return new Gateway(tokens, RequestLimit.NONE, new Routing(datacenter, "", null), null, null);
   }
 
   /// The same gateway for a front end that accepts further tokens.
   public Gateway with(TokenSource otherTokens) {
-    return new Gateway(otherTokens, limit, routing, engine);
+    return new Gateway(otherTokens, limit, routing, meter, engine);
   }
 
   /// Takes a request through the stages. One that returns false has forwarded the request, or waits
@@ -76,6 +90,7 @@ public final class Gateway {
         case Request.Untranslated untranslated -> untranslated.translate();
         case Request.Translated translated -> {
           Context context = validate(translated);
+          Objects.requireNonNull(meter).admit(request.envelope, translated.operation, context);
           if (!awaitStoredData(translated, context)
               || !routing.routeToPrimary(translated, context)) {
             return;
@@ -277,6 +292,9 @@ public final class Gateway {
     }
     if (PermissionDeniedException.isDenial(failure)) {
       request.envelope.audit.denied();
+    }
+    if (meter != null) {
+      meter.failed(request.envelope, failure);
     }
     request.fail(failure);
   }

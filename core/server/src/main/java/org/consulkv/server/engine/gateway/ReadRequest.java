@@ -13,6 +13,7 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.blocking.Waiter;
+import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
@@ -53,6 +54,12 @@ final class ReadRequest<T, R> extends Request.Translated {
 
   @Override
   void run(Context context) {
+    long startNanos = counters().nowNanos();
+    start(context);
+    counters().addBusySince(startNanos);
+  }
+
+  private void start(Context context) {
     Engine engine = gateway.engine();
     BlockingQuery<R> query = engine.query(context.caller(), read, encoder);
     if (blocks) {
@@ -112,8 +119,18 @@ final class ReadRequest<T, R> extends Request.Translated {
     private Timers.@Nullable Scheduled otherTimer;
     private @Nullable TokenWatch permissions;
     private boolean ended;
+    private final CallerLoad.Counters counters;
+
+    /// A blocking query counts as waiting, and a long read as busy since `startNanos`.
+    private final boolean blocks;
+
+    private final long startNanos;
+    private boolean isCounted;
 
     Wait(ReadRequest<?, R> request, Caller caller) {
+      counters = request.counters();
+      blocks = request.blocks;
+      startNanos = blocks ? 0 : counters.nowNanos();
       reader = request.reader;
       id = caller.id();
       executor = request.envelope.executor;
@@ -128,6 +145,10 @@ final class ReadRequest<T, R> extends Request.Translated {
       synchronized (this) {
         if (ended) {
           return;
+        }
+        if (blocks) {
+          isCounted = true;
+          counters.addWaiting(1);
         }
         long nanos = of.options.waitNanos();
         if (of.blocks && executor instanceof ScheduledExecutorService loop) {
@@ -166,6 +187,11 @@ final class ReadRequest<T, R> extends Request.Translated {
       }
       boolean first = !ended;
       ended = true;
+      if (first && !blocks) {
+        counters.addBusySince(startNanos);
+      } else if (first && isCounted) {
+        counters.addWaiting(-1);
+      }
       return first;
     }
 
@@ -188,6 +214,9 @@ final class ReadRequest<T, R> extends Request.Translated {
     @Override
     public void fail(RuntimeException failure) {
       if (end()) {
+        if (CallerLoad.isRefusal(failure)) {
+          counters.countRefusal();
+        }
         reader.fail(failure);
       }
     }

@@ -1,5 +1,7 @@
 package org.consulkv.server.engine.gateway;
 
+import java.util.Objects;
+import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
@@ -72,6 +74,11 @@ abstract sealed class Request {
     final void passed(Freshness barrier) {
       freshness = barrier;
       envelope.freshness = barrier;
+    }
+
+    /// Those of the caller, once the request has been counted.
+    final CallerLoad.Counters counters() {
+      return Objects.requireNonNull(envelope.counters);
     }
 
     /// The last stage.

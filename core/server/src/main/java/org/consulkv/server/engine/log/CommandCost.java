@@ -135,6 +135,7 @@ final class CommandCost {
           AclCommand.DeletePolicy _,
           AclCommand.DeleteRole _,
           AclCommand.DeleteBindingRule _,
+          AclCommand.LimitToken _,
           AclCommand.RemoveExpired _ ->
           1;
     };

@@ -32,6 +32,12 @@ public sealed interface Operation permits Read, Action {
   /// Whether the operation reports the state, which must then be as recent as the caller asks.
   boolean isQuery();
 
+  /// Whether the operation passes the rate limit of its token: heartbeats, whose refusal would end
+  /// sessions or fail checks, and what an operator needs to remove a limit.
+  default boolean isEssential(Context context) {
+    return false;
+  }
+
   /// The objects that the request concerns, as `kind:name` for the audit log, without values and
   /// secrets. Empty if the path of the HTTP request names them.
   default List<String> resources() {

@@ -79,10 +79,8 @@ public final class Caller {
 
   /// The identity by which this caller takes turns with others.
   public CallerId id() {
-    String accessor = accessor();
-    return accessor.isEmpty() || accessor.equals(Token.ANONYMOUS.text())
-        ? origin
-        : CallerId.ofToken(accessor);
+    CallerId own = token.id();
+    return own == null ? origin : own;
   }
 
   /// Enforces a permission, and reports a denial to the audit log.

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.permission;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.Clock;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe; its watch set is complete before it is shared.
 public final class ResolvedToken {
   private static final long UNKNOWN_INDEX = Long.MAX_VALUE;
+  private static final String ANONYMOUS = Token.ANONYMOUS.text();
 
   private final Optional<Token> token;
   private final Authorizer authorizer;
   private final String accessor;
+  private final @Nullable CallerId id;
   private final WatchSet watches;
   private final long changeIndex;
   private final @Nullable Instant expiration;
@@ -39,7 +42,9 @@ public final class ResolvedToken {
       String accessor,
       long changeIndex) {
     this.changeIndex = changeIndex;
-    this.accessor = accessor;
+    this.accessor = token.map(found -> found.accessor().text()).orElse(accessor);
+    boolean isShared = this.accessor.isEmpty() || this.accessor.equals(ANONYMOUS);
+    id = isShared ? null : CallerId.ofToken(this.accessor);
     this.token = token;
     this.authorizer = authorizer;
     this.watches = watches;
@@ -78,7 +83,12 @@ public final class ResolvedToken {
 
   /// Identifies the token without its secret; empty if it is unknown.
   public String accessor() {
-    return token.map(found -> found.accessor().text()).orElse(accessor);
+    return accessor;
+  }
+
+  /// Null for the anonymous token and an unknown one, which identify nobody.
+  @Nullable CallerId id() {
+    return id;
   }
 
   public Authorizer authorizer() {

@@ -129,6 +129,11 @@ public final class KeyCheckOperations {
   /// repeat them. Those for TTL checks are skipped, because a heartbeat needs `key:write`.
   public record Report(String node, List<CheckResult> results) implements Action<Void> {
     @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
     public void validate() {
       for (CheckResult result : results) {
         if (!result.status().isEmpty()) {
@@ -181,6 +186,11 @@ public final class KeyCheckOperations {
   /// Sets the status of a key's TTL check, and restarts its TTL. It runs on the leader.
   public record Heartbeat(KeyCheckMaintenance keyChecks, Key key, String status, String note)
       implements Action<Void> {
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
     @Override
     public void validate() {
       KvPermissions.requireName(key);

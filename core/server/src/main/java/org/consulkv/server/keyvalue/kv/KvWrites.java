@@ -130,6 +130,11 @@ public final class KvWrites {
   /// @param ttl zero for the one that the key has
   public record Renew(Key key, Duration ttl) implements OfKey<Boolean> {
     @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
     public CompletableFuture<Boolean> run(Context context) {
       return done(context, new ExtendedKvCommand.Renew(key, ttl));
     }

@@ -71,6 +71,11 @@ public final class SessionOperations {
   /// Restarts the TTL of a session, on the leader.
   public record Renew(Sessions sessions, String id) implements Action<Session> {
     @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
+    @Override
     public Permission permission(Context context) {
       return toWrite(context, id);
     }

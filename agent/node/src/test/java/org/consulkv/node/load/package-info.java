@@ -1,0 +1,5 @@
+/// Tests of the metrics of callers.
+@NullMarked
+package org.consulkv.node.load;
+
+import org.jspecify.annotations.NullMarked;

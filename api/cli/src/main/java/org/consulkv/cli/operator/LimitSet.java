@@ -1,0 +1,69 @@
+package org.consulkv.cli.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+
+/// `consul operator limit set`.
+public final class LimitSet extends ClientCommand {
+  private final Flag rate =
+      flags.declare(
+          "rate", FlagKind.UINT, "0", "Allows this many requests per second on each server");
+
+  public LimitSet() {
+    super(RequestScope.DATACENTER);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul operator limit set [options] ACCESSOR",
+        "Limits the rate of a token's requests",
+        """
+        Give the accessor ID that "consul operator top" prints. Each server of the
+        datacenter answers further requests of the token with status 429. Renewals of
+        sessions, results of checks and the commands for limits always pass. The limit
+        lasts until you delete it or the token. You need operator:write.
+        """,
+        "consul operator limit set -rate=50 6a1253d2-1785-24fd-91c2-f8e78c745511");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error setting the limit";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    String path = path(arguments);
+    if (rate.number() < 1) {
+      return terminal.fail("Must specify a -rate of at least 1 request per second");
+    }
+    client.put(path).body(("{\"Rate\":" + rate.number() + "}").getBytes(UTF_8)).sendOk().close();
+    terminal.print(
+        "Limited token "
+            + arguments.getFirst()
+            + " to "
+            + rate.number()
+            + " requests per second on each server");
+    return ExitCode.OK;
+  }
+
+  /// The path of the limit that the only argument names.
+  static String path(List<String> arguments) {
+    if (arguments.isEmpty()) {
+      throw new CommandError("Must specify the accessor ID of a token");
+    }
+    refuseArguments(arguments.subList(1, arguments.size()));
+    return "/v1/operator/token-limit/" + arguments.getFirst();
+  }
+}

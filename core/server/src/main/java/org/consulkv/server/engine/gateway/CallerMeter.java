@@ -1,0 +1,42 @@
+package org.consulkv.server.engine.gateway;
+
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.load.CallerLoad;
+import org.consulkv.server.engine.load.TokenLimiter;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Operation;
+import org.consulkv.server.engine.permission.Caller;
+
+/// The stage of the [Gateway] that counts each request once, and enforces the limit of its token.
+///
+/// Threading: thread-safe.
+public record CallerMeter(CallerLoad load, TokenLimiter limiter) {
+  /// @throws ApiException if the caller exceeds the limit of its token
+  void admit(Envelope envelope, Operation operation, Context context) {
+    if (envelope.counters == null) {
+      envelope.counters = count(context.caller().id(), !operation.isQuery());
+      if (!operation.isEssential(context)) {
+        limiter.admit(context.caller());
+      }
+    }
+  }
+
+  /// Counts a failure if it is a refusal. One before [#admit] also counts as a request.
+  void failed(Envelope envelope, Throwable failure) {
+    if (CallerLoad.isRefusal(failure)) {
+      if (envelope.counters == null) {
+        Caller caller = envelope.caller;
+        envelope.counters =
+            count(caller == null ? envelope.address : caller.id(), envelope.isWrite);
+      }
+      envelope.counters.countRefusal();
+    }
+  }
+
+  private CallerLoad.Counters count(CallerId caller, boolean isWrite) {
+    CallerLoad.Counters counters = load.of(caller);
+    counters.countRequest(isWrite);
+    return counters;
+  }
+}
