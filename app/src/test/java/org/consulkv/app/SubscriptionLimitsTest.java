@@ -35,6 +35,7 @@ import org.consulkv.app.GrpcSubscriber.Call;
 import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.consulrpc.subscribe.Subscriptions;
 import org.consulkv.http.forward.ApiCalls;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.state.codec.MessageWriter;
@@ -51,6 +52,9 @@ import org.junit.jupiter.api.Test;
 class SubscriptionLimitsTest {
   /// The share of one host.
   private static final int MAX_STREAMS = 1000;
+
+  /// One host gets seven eighths of what is not reserved for the server.
+  private static final long MEMORY_BYTES = MAX_STREAMS * 2048L * 8 / 7 * 16 / 15 + 1024;
 
   private static final Duration MAX_LEADERLESS = Duration.ofSeconds(1);
   private static final RpcPeer PEER = new RpcPeer("127.0.0.1:1", "", "");
@@ -116,7 +120,7 @@ class SubscriptionLimitsTest {
     counted.onStream(streamed, server.agent.rpc().stream(streamed).orElseThrow());
     subscriptions =
         new Subscriptions(
-            new ApiClient(counted, "dc1"), new State(), MAX_LEADERLESS, 4 * MAX_STREAMS);
+            new ApiClient(counted, "dc1"), new State(), MAX_LEADERLESS, new Account(MEMORY_BYTES));
     int port = FreePort.next();
     listener =
         new ServerBootstrap()

@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 import org.consulkv.checks.CheckListener;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.coordinate.CoordinateReporter;
 import org.consulkv.node.keycheck.FormerNames;
@@ -153,7 +155,7 @@ final class LocalServices implements AutoCloseable {
             node.keyChecks(),
             newRunners,
             config.checks().updateInterval(),
-            Runtime.getRuntime().maxMemory() / 8,
+            new Account(HeapShare.KEY_CHECKS::bytes),
             dependencies.timers(),
             dependencies.randomSource());
     rollback.add(keyChecks::close);
@@ -165,7 +167,7 @@ final class LocalServices implements AutoCloseable {
                 client,
                 listener -> runners.forRemoteTargets(listener, node.tls()::checks),
                 config.checks().updateInterval(),
-                Runtime.getRuntime().maxMemory() / 16,
+                new Account(HeapShare.SERVER_CHECKS::bytes),
                 dependencies.timers(),
                 dependencies.randomSource()));
     rollback.add(serverChecks::close);

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cluster.AgentNetwork;
@@ -58,6 +59,7 @@ public final class RunningAgent implements Agent {
   private final AgentDependencies dependencies;
   private final ClusterNode node;
   private final LocalServices local;
+  private final List<Runnable> leavePlan;
   private final AgentMetrics metrics;
   private final ClusterMembership cluster;
   private final UserEvents events;
@@ -79,7 +81,9 @@ public final class RunningAgent implements Agent {
       ClusterMembership cluster,
       ClusterNode node,
       LocalServices local,
-      CompletableFuture<Integer> ended) {
+      CompletableFuture<Integer> ended,
+      List<Runnable> leavePlan) {
+    this.leavePlan = leavePlan;
     AgentConfig config = loaded.config();
     this.loaded = loaded;
     this.dependencies = dependencies;
@@ -163,6 +167,8 @@ public final class RunningAgent implements Agent {
         given.withTimers(new InstrumentedTimers(given.timers(), given.clock(), metrics));
     try (var rollback = new StartRollback()) {
       rollback.add(metrics::close);
+      Runnable removeAgent = MemoryPlan.PROCESS.addAgent(config.role().server());
+      rollback.add(removeAgent);
       ClusterMembership cluster = ClusterMembership.start(config, dependencies, network, metrics);
       rollback.add(() -> SERVER_LOG.info("shutting down server"));
       rollback.add(cluster::close);
@@ -174,11 +180,25 @@ public final class RunningAgent implements Agent {
           };
       ClusterNode node =
           ClusterNode.start(config, dependencies, network, metrics, cluster, fatal, rollback);
+      Runnable removeState =
+          node.server()
+              .map(server -> MemoryPlan.PROCESS.addState(server.capacity()::used))
+              .orElse(() -> {});
+      rollback.add(removeState);
       cluster.await();
       LocalServices local =
           LocalServices.start(config, dependencies, metrics, cluster, node, rollback);
       rollback.add(local::close);
-      var agent = new RunningAgent(loaded, dependencies, metrics, cluster, node, local, ended);
+      var agent =
+          new RunningAgent(
+              loaded,
+              dependencies,
+              metrics,
+              cluster,
+              node,
+              local,
+              ended,
+              List.of(removeState, removeAgent));
       rollback.add(agent.identities::close);
       agent.registerGauges();
       var _ = cluster.nameLost().thenRun(agent::nameLost);
@@ -446,5 +466,6 @@ public final class RunningAgent implements Agent {
     node.close();
     cluster.close();
     dependencies.identity().close();
+    leavePlan.forEach(Runnable::run);
   }
 }

@@ -51,7 +51,6 @@ import org.consulkv.http.kv.KvRoutes;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.HttpListener;
 import org.consulkv.http.listener.ListenerConfig;
-import org.consulkv.http.listener.StreamBudget;
 import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.operator.LoadRoutes;
 import org.consulkv.http.operator.OperatorRoutes;
@@ -71,6 +70,7 @@ import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
@@ -143,7 +143,7 @@ public final class HttpServer implements AutoCloseable {
             config.http().responseHeaders(),
             0,
             MemoryBudget.INPUT,
-            StreamBudget.PROCESS);
+            MemoryPlan.PROCESS.openRequests());
     SslContext tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());
     try (var rollback = new StartRollback()) {
       AuditLog audit = AuditLog.open(config.audit(), agent.metrics(), new SystemClock());
@@ -318,7 +318,7 @@ public final class HttpServer implements AutoCloseable {
     new LoadRoutes(reading, agent::callers).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
     new SnapshotRoutes(reading, spool(agent)).addTo(routes);
-    var filters = new LocalFilters(QueryEvaluator.newWorkers());
+    var filters = new LocalFilters(QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests());
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
     addLocal(agent, config, filters, mayBlock, routes);
     new OpenApiRoute(mayBlock).addTo(routes);

@@ -27,6 +27,7 @@ import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.AclSettings;
@@ -171,7 +172,7 @@ final class DirectApi implements Leadership {
     }
 
     @Override
-    public boolean reserve(long bytes) {
+    public boolean reserve(CallerId caller, long bytes) {
       return true;
     }
 

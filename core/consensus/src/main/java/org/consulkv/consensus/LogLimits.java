@@ -26,7 +26,8 @@ public record LogLimits(
   /// The longest command has room for a value four times as long as the default of
   /// `limits.kv_max_value_size`.
   public static final LogLimits DEFAULT =
-      new LogLimits(2 * MIB, 512, 512 * KIB, 2, 16_384, HeapShare.LOG_QUEUE.bytes());
+      new LogLimits(
+          2 * MIB, 512, 512 * KIB, 2, 16_384, Math.max(8 * MIB, HeapShare.LOG_QUEUE.bytes()));
 
   public LogLimits {
     requirePositive("commandBytes", commandBytes);

@@ -1,57 +1,56 @@
 package org.consulkv.rpc;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RpcException;
 
 /// Limits the memory of the calls of client agents, from the arrival of a request until its
-/// response was sent. At the limit, one connection is closed: the one with the most memory among
-/// those of the address with the most memory.
+/// response was sent. If the account refuses an agent, and its heaviest caller is an agent too, the
+/// connection of that one with the most memory is closed.
 ///
 /// Threading: thread-safe; guarded by its own lock.
 final class CallMemory {
-  /// The calls of all servers in this process, which share one heap. Most are blocking queries,
-  /// which are part of the working set and not a buffer, so this is not a `HeapShare`.
-  static final CallMemory PROCESS = new CallMemory(Runtime.getRuntime().maxMemory() / 6);
+  /// The calls of all servers in this process, which share one heap.
+  static final CallMemory PROCESS = new CallMemory(MemoryPlan.PROCESS.openRequests());
 
   static final String EXHAUSTED = "the open calls of this agent use too much memory";
 
-  private final long limitBytes;
-  private final Set<Account> accounts = new LinkedHashSet<>();
-  private final Map<String, Integer> accountsByHost = new HashMap<>();
-  private long heldBytes;
+  private final Account account;
+  private final Set<Connection> connections = new LinkedHashSet<>();
+  private final Map<CallerId, Integer> connectionsByHost = new HashMap<>();
 
-  CallMemory(long limitBytes) {
-    this.limitBytes = limitBytes;
+  CallMemory(Account account) {
+    this.account = account;
   }
 
   /// @param host the caller's address without its port
   /// @param close closes the connection; called on any thread
-  Account open(String host, Runnable close) {
-    return new Account(host, close);
+  Connection open(String host, Runnable close) {
+    // The agent is another caller than the HTTP clients on its machine.
+    return new Connection(CallerId.ofAddress(host + "/agent"), close);
   }
 
-  private Account largest() {
-    Map<String, Long> byHost = new HashMap<>();
-    accounts.forEach(account -> byHost.merge(account.host, account.bytes, Long::sum));
-    return Collections.max(
-        accounts,
-        Comparator.<Account>comparingLong(account -> byHost.getOrDefault(account.host, 0L))
-            .thenComparingLong(account -> account.bytes));
+  private Optional<Connection> largestOf(CallerId host) {
+    return connections.stream()
+        .filter(connection -> connection.host.equals(host))
+        .max(Comparator.comparingLong(connection -> connection.bytes));
   }
 
   /// The memory of one connection.
-  final class Account {
-    private final String host;
+  final class Connection {
+    private final CallerId host;
     private final Runnable close;
     private long bytes;
 
-    private Account(String host, Runnable close) {
+    private Connection(CallerId host, Runnable close) {
       this.host = host;
       this.close = close;
     }
@@ -60,15 +59,16 @@ final class CallMemory {
     ///
     /// @return false if there is no room; nothing is counted then
     boolean reserve(long moreBytes) {
-      Account largest;
+      Connection largest;
       synchronized (CallMemory.this) {
-        add(moreBytes);
-        if (heldBytes <= limitBytes || heldBytes == moreBytes) {
+        if (account.tryReserve(host, moreBytes)) {
+          track(moreBytes);
           return true;
         }
-        largest = largest();
+        add(moreBytes);
+        largest = account.heaviest().flatMap(CallMemory.this::largestOf).orElse(this);
         // Calls that cannot be cancelled keep their memory after their connection was closed.
-        if (largest.equals(this) || heldBytes > limitBytes + limitBytes / 2) {
+        if (largest.equals(this) || account.usedBytes() > account.limitBytes() * 3 / 2) {
           add(-moreBytes);
           return false;
         }
@@ -86,7 +86,7 @@ final class CallMemory {
     /// The number of connections from the same address that have open calls; at least 1.
     int connectionsOfHost() {
       synchronized (CallMemory.this) {
-        return accountsByHost.getOrDefault(host, 1);
+        return connectionsByHost.getOrDefault(host, 1);
       }
     }
 
@@ -102,7 +102,7 @@ final class CallMemory {
 
       @Override
       public void reserve(long moreBytes) {
-        if (!Account.this.reserve(moreBytes)) {
+        if (!Connection.this.reserve(moreBytes)) {
           throw new RpcException(RpcException.Reason.REFUSED, EXHAUSTED);
         }
         synchronized (CallMemory.this) {
@@ -123,12 +123,16 @@ final class CallMemory {
     }
 
     private void add(long difference) {
+      account.add(host, difference);
+      track(difference);
+    }
+
+    private void track(long difference) {
       bytes += difference;
-      heldBytes += difference;
-      if (bytes == 0 && accounts.remove(this)) {
-        accountsByHost.computeIfPresent(host, (_, count) -> count == 1 ? null : count - 1);
-      } else if (bytes != 0 && accounts.add(this)) {
-        accountsByHost.merge(host, 1, Integer::sum);
+      if (bytes == 0 && connections.remove(this)) {
+        connectionsByHost.computeIfPresent(host, (_, count) -> count == 1 ? null : count - 1);
+      } else if (bytes != 0 && connections.add(this)) {
+        connectionsByHost.merge(host, 1, Integer::sum);
       }
     }
   }

@@ -81,7 +81,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   private final SequencedMap<Long, Request> queued = new LinkedHashMap<>();
 
   /// Null unless the caller is a client agent.
-  private volatile CallMemory.@Nullable Account account;
+  private volatile CallMemory.@Nullable Connection account;
 
   /// TLS keeps a connection open for seconds if the caller does not read.
   private final AtomicBoolean closingForMemory = new AtomicBoolean();
@@ -279,7 +279,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   }
 
   private int maxRunning() {
-    CallMemory.Account counted = account;
+    CallMemory.Connection counted = account;
     return Math.max(MIN_RUNNING, MAX_RUNNING / (counted == null ? 1 : counted.connectionsOfHost()));
   }
 
@@ -301,8 +301,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
 
   private void answer(ChannelHandlerContext context, long call, Request request) {
     String method = request.method();
-    CallMemory.Account counted = account;
-    CallMemory.Account.Call allowance =
+    CallMemory.Connection counted = account;
+    CallMemory.Connection.Call allowance =
         counted == null ? null : counted.new Call(request.memoryBytes());
     CompletableFuture<Bytes> answer;
     try {
@@ -365,7 +365,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   /// outcome, because its call was executed. Any thread.
   private void respond(ChannelHandlerContext context, long call, Bytes answer) {
     int length = answer.length();
-    CallMemory.Account counted = length <= CALL_BYTES ? null : account;
+    CallMemory.Connection counted = length <= CALL_BYTES ? null : account;
     if (length > limits.messageBytes()) {
       onEventLoop(
           context,
@@ -400,7 +400,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   }
 
   private ChannelPromise countedUntilWritten(
-      ChannelHandlerContext context, int length, CallMemory.@Nullable Account counted) {
+      ChannelHandlerContext context, int length, CallMemory.@Nullable Connection counted) {
     ChannelPromise written = closingOnFailure(context);
     if (counted != null) {
       var _ = written.addListener(_ -> counted.release(length));

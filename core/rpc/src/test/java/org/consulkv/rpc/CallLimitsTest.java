@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -24,7 +25,7 @@ class CallLimitsTest {
 
   private final List<CompletableFuture<Bytes>> calls = new ArrayList<>();
   private final List<RunningCall> started = new ArrayList<>();
-  private final CallMemory memory = new CallMemory(100 * KIB);
+  private final CallMemory memory = new CallMemory(new Account(122 * KIB));
   private final RpcMethods methods = new RpcMethods();
 
   @BeforeEach
@@ -120,7 +121,7 @@ class CallLimitsTest {
 
   @Test
   void theConnectionsOfAnAddressDivideTheRunningCalls() {
-    var plenty = new CallMemory(10 * KIB * KIB);
+    var plenty = new CallMemory(new Account(10 * KIB * KIB));
     for (int port = 0; port < 20; port++) {
       call(connect("a:" + port, plenty), 0, "wait", 0);
     }
@@ -133,7 +134,7 @@ class CallLimitsTest {
 
   @Test
   void stopsReadingWhileManyRequestsWaitAndSendsHeartbeats() {
-    EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
+    EmbeddedChannel connection = connect("a:1", new CallMemory(new Account(KIB * KIB)));
     connection.freezeTime();
     int number = 0;
     for (int round = 0; round < 2; round++) {
@@ -153,7 +154,7 @@ class CallLimitsTest {
 
   @Test
   void callsThatWaitForLongDoNotHoldUpTheOthersOfTheirAgent() {
-    EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
+    EmbeddedChannel connection = connect("a:1", new CallMemory(new Account(KIB * KIB)));
     assertThat(startedOfMany(connection)).isEqualTo(ServerCallHandler.MAX_RUNNING);
     assertThat(call(connection, 1000, "peer", 0)).isEmpty();
     StringBuilder answered = new StringBuilder();
@@ -177,7 +178,7 @@ class CallLimitsTest {
 
   @Test
   void onlyAFewCallsRunAtATimeHoweverManyAreCancelled() {
-    EmbeddedChannel connection = connect("a:1", new CallMemory(KIB * KIB));
+    EmbeddedChannel connection = connect("a:1", new CallMemory(new Account(KIB * KIB)));
     connection.freezeTime();
     for (int number = 0; number < ServerCallHandler.MAX_RUNNING; number++) {
       call(connection, number, "run", 0);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -97,7 +98,7 @@ class ServerCallHandlerTest {
                 RpcLimits.DEFAULT,
                 CallerRole.AGENT,
                 RpcPeer.SELF,
-                new CallMemory(1 << 20)));
+                new CallMemory(new Account(1 << 20))));
 
     connection.writeInbound(call(1, "first").skipBytes(Integer.BYTES));
     connection.writeInbound(call(2, "no room").skipBytes(Integer.BYTES));
@@ -125,7 +126,11 @@ class ServerCallHandlerTest {
         new EmbeddedChannel(
             new CallFrameCodec(),
             new ServerCallHandler(
-                methods, RpcLimits.DEFAULT, caller, RpcPeer.SELF, new CallMemory(1 << 20)));
+                methods,
+                RpcLimits.DEFAULT,
+                caller,
+                RpcPeer.SELF,
+                new CallMemory(new Account(1 << 20))));
 
     connection.writeInbound(call(1, "").skipBytes(Integer.BYTES));
 

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
@@ -120,18 +121,23 @@ public final class Server implements AutoCloseable {
     var lockDelays = new LockDelays(clock, config.limits().lockDelays());
     reads = new ReadBarrier(log, store, leaderWait);
     var capacity =
-        new StoreCapacity(heap, store::bytes, () -> log.status().peers().size() < 2, clock);
+        new StoreCapacity(
+            heap, MemoryPlan.PROCESS, store::bytes, () -> log.status().peers().size() < 2, clock);
     memory = new MemoryGuard(config.nodeName(), capacity);
     var upgrade =
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
     var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());
     store.observeClock(stamper::observe);
     var queue =
-        new CommandQueue(log::propose, new Account(HeapShare.LOG_QUEUE.bytes()), clock, timers);
+        new CommandQueue(log::propose, new Account(HeapShare.LOG_QUEUE::bytes), clock, timers);
     writes = new CommandProposer(log, queue, store::snapshot, memory, upgrade, stamper, leaderWait);
     blockingQueries =
         new BlockingQueries(
-            reads::snapshot, timers, QueryEvaluator.newWorkers(), config.limits().parked());
+            reads::snapshot,
+            timers,
+            QueryEvaluator.newWorkers(),
+            config.limits().parked(),
+            MemoryPlan.PROCESS.openRequests());
     eviction = BlockingQueryEviction.start(log.health(), reads, blockingQueries, timers);
     load = new CallerLoad(clock);
     loadSampling = PeriodicTask.every("caller_load", timers, CallerLoad.INTERVAL, load::sample);

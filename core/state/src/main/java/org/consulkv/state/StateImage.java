@@ -24,14 +24,11 @@ public final class StateImage {
   /// No store reaches a greater index: a file that has one is damaged.
   private static final long GREATEST_INDEX = Long.MAX_VALUE / 2;
 
-  /// Decoding copies a block several times.
-  private static final int BLOCKS_PER_HEAP = 8;
-
   /// Rows with lists grow by a larger factor than keys. This length is accepted with any heap,
   /// because the API can create it.
   private static final int MAX_STRUCTURED_ROW_BYTES = (2 << 20) + (128 << 10);
 
-  private static final int STRUCTURED_ROWS_PER_HEAP = 128;
+  private static final int STRUCTURED_ROWS_PER_BLOCK = 16;
 
   private static final int HEADER = 1;
   private static final int TABLE = 2;
@@ -239,15 +236,15 @@ public final class StateImage {
 
   /// Estimates the memory that restoring a file needs: for its rows, and for the file itself.
   ///
-  /// @param heapBytes of this server
+  /// @param maxBlockBytes the longest block that this server has the memory to decode
   /// @throws IOException if it is damaged or incomplete, or a row is too large to decode
-  public static long restoreBytes(Schema schema, InputStream source, long heapBytes)
+  public static long restoreBytes(Schema schema, InputStream source, long maxBlockBytes)
       throws IOException {
     long[] total = {0};
     scan(
         schema,
-        new BlockInput(source, heapBytes / BLOCKS_PER_HEAP),
-        Math.max(MAX_STRUCTURED_ROW_BYTES, heapBytes / STRUCTURED_ROWS_PER_HEAP),
+        new BlockInput(source, maxBlockBytes),
+        Math.max(MAX_STRUCTURED_ROW_BYTES, maxBlockBytes / STRUCTURED_ROWS_PER_BLOCK),
         (name, row, bytes) -> {
           Table<?> table = schema.named(name);
           total[0] += bytes + (table == null || row == null ? 0L : Change.rowBytes(table, row));

@@ -146,6 +146,6 @@ class BoundedApplyTest {
 
   private static long restoreBytes(ByteArrayOutputStream image, long heapBytes) throws IOException {
     return StateImage.restoreBytes(
-        Tables.SCHEMA, new ByteArrayInputStream(image.toByteArray()), heapBytes);
+        Tables.SCHEMA, new ByteArrayInputStream(image.toByteArray()), heapBytes / 8);
   }
 }

@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +25,23 @@ class ForbiddenApisTest {
   private static final List<String> ALLOWED =
       List.of("java.lang.String#getBytes(int,int,byte[],int)");
 
+  private static final Pattern CALLING_FILE = Pattern.compile("\\((\\w+)\\.java");
   private static final String CLOCK_AND_CHANCE = "clock-and-chance.txt";
   private static final String IO_AND_THREADS = "io-and-threads.txt";
 
   @Test
   void noModuleUsesForbiddenApis() throws Exception {
     assertThat(violations(Repository.modules(), "anywhere.txt", "jdk-unsafe")).isEmpty();
+  }
+
+  /// The other classes measure the heap, and derive no share from it.
+  @Test
+  void onlyTheMemoryPlanAsksForTheSizeOfTheHeap() throws Exception {
+    assertThat(violations(Repository.modules(), "heap-size.txt"))
+        .map(CALLING_FILE::matcher)
+        .filteredOn(Matcher::find)
+        .map(call -> call.group(1))
+        .containsOnly("MemoryPlan", "SystemHeap", "StoreCapacity", "ProcessGauges");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AclConfig;
 import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.acl.AclCalls.Resolution;
 import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
@@ -45,6 +46,9 @@ public final class RemoteTokens implements TokenSource {
 
   private static final int MOST_TOKENS = 10_000;
 
+  /// The HTTP API and the other components of an agent each have an instance.
+  private static final int CACHES = 2;
+
   /// The memory of an entry without its rules.
   private static final int ENTRY_BYTES = 256;
 
@@ -54,7 +58,7 @@ public final class RemoteTokens implements TokenSource {
   private final long ttlNanos;
 
   private final BoundedCache<String, Known> known =
-      new BoundedCache<>(() -> AclResolver.KEPT_RULES_BYTES, MOST_TOKENS);
+      new BoundedCache<>(() -> HeapShare.REMOTE_TOKENS.bytes() / CACHES, MOST_TOKENS);
 
   /// A server's answer: the permissions of the token; empty if there is no such token.
   ///

@@ -14,6 +14,8 @@ import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
 import org.consulkv.config.definition.OwnChecks;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -55,7 +57,7 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   private final String node;
   private final KeyCheckClient client;
-  private final long limitBytes;
+  private final Account memory;
   private final AssignmentWatch watch;
   private final DeferredOutputs deferrals;
   private final ResultQueue results;
@@ -68,7 +70,6 @@ public final class KeyCheckRunner implements AutoCloseable {
   /// The ids of those assigned and refused checks that the current list has named so far.
   private final Set<String> listed = new HashSet<>();
 
-  private long usedBytes;
   private boolean overflowed;
 
   /// By the id of the assignment, which is also the name of the definition.
@@ -76,18 +77,18 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   /// @param newRunners creates runners that only this object uses
   /// @param updateInterval `check_update_interval`
-  /// @param limitBytes the memory for checks; those that do not fit are critical
+  /// @param memory only for the checks of this object; those that do not fit are critical
   public KeyCheckRunner(
       String node,
       KeyCheckClient client,
       Function<CheckListener, CheckRunners> newRunners,
       Duration updateInterval,
-      long limitBytes,
+      Account memory,
       Timers timers,
       RandomSource randomSource) {
     this.node = node;
     this.client = client;
-    this.limitBytes = limitBytes;
+    this.memory = memory;
     deferrals = new DeferredOutputs(timers, randomSource, updateInterval);
     results = new ResultQueue(client, timers, randomSource, deferrals);
     runners = newRunners.apply(new Listener());
@@ -127,10 +128,10 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   /// Starts or refuses a new check. Returns false if there is no room even to report the refusal.
   private boolean admit(Assignment check, Duration spread) {
-    if (usedBytes + bytes(check) <= limitBytes) {
+    if (memory.tryReserve(CallerId.SYSTEM, bytes(check))) {
       refused.remove(check.id());
       assigned.put(check.id(), check);
-      usedBytes += bytes(check);
+
       start(check, spread);
       return true;
     }
@@ -141,7 +142,7 @@ public final class KeyCheckRunner implements AutoCloseable {
               "no memory for further checks of keys; remove some, or give the agent a larger heap");
       overflowed = true;
     }
-    if (refused.size() < 4 * limitBytes / CHECK_BYTES && refused.add(check.id())) {
+    if (refused.size() < 4 * memory.limitBytes() / CHECK_BYTES && refused.add(check.id())) {
       cannotRun(check, NO_MEMORY);
     }
     return refused.contains(check.id());
@@ -201,7 +202,7 @@ public final class KeyCheckRunner implements AutoCloseable {
 
   private void stop(Assignment check) {
     assigned.remove(check.id());
-    usedBytes -= bytes(check);
+    memory.release(CallerId.SYSTEM, bytes(check));
     CheckDefinition definition = running.remove(check.id());
     if (definition != null) {
       runners.stop(definition.id());

@@ -6,6 +6,8 @@ import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.Probe;
 import org.consulkv.config.definition.ServiceDefinition;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.HeapSize;
@@ -24,19 +26,20 @@ final class RegistrationBudget {
   private static final int PROBE_BYTES = 8 << 10;
 
   private final LocalState state;
-  private final long limitBytes;
+
   private final int outputBytes;
 
   /// An upper bound of the memory in use: replaced and removed entries count until the limit is
   /// reached.
-  private long admittedBytes;
+  private final Account admitted;
 
   /// @param outputBytes the longest output of a check
-  RegistrationBudget(LocalState state, long limitBytes, int outputBytes) {
+  RegistrationBudget(LocalState state, Account admitted, int outputBytes) {
     this.state = state;
-    this.limitBytes = limitBytes;
+    this.admitted = admitted;
     this.outputBytes = outputBytes;
-    admittedBytes = limitBytes; // the first registration measures what was restored
+    // The first registration then measures what was restored.
+    admitted.add(CallerId.SYSTEM, Long.MAX_VALUE / 2);
   }
 
   /// Admits services with their checks, which replace those with the same ids.
@@ -68,13 +71,14 @@ final class RegistrationBudget {
           "Invalid Checks: a registration may have at most " + MAX_CHECKS + " checks");
     }
     long bytes = bytes(services, checks);
-    if (admittedBytes + bytes > limitBytes) {
-      admittedBytes = bytes(state.services(), state.checks());
+    long limitBytes = admitted.limitBytes();
+    if (admitted.usedBytes() + bytes > limitBytes) {
+      admitted.add(CallerId.SYSTEM, bytes(state.services(), state.checks()) - admitted.usedBytes());
       long replaced =
           bytes(
               services.stream().flatMap(it -> state.service(it.id()).stream()).distinct().toList(),
               checks.stream().flatMap(it -> state.check(it.id()).stream()).distinct().toList());
-      if (bytes > replaced && admittedBytes - replaced + bytes > limitBytes) {
+      if (bytes > replaced && admitted.usedBytes() - replaced + bytes > limitBytes) {
         throw new ApiException(
             ErrorKind.STORAGE,
             "the services and checks of this agent would use more than "
@@ -82,7 +86,7 @@ final class RegistrationBudget {
                 + " MB: deregister some, or give the agent a larger heap (-Xmx)");
       }
     }
-    admittedBytes += bytes;
+    admitted.add(CallerId.SYSTEM, bytes);
   }
 
   private long bytes(List<LocalService> services, List<LocalCheck> checks) {

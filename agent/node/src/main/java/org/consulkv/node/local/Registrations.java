@@ -22,6 +22,8 @@ import org.consulkv.config.definition.ProxyDefaults;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.local.SavedJson.Heartbeat;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -73,7 +75,7 @@ public final class Registrations {
     this.settings = settings;
     budget =
         new RegistrationBudget(
-            state, Runtime.getRuntime().maxMemory() / 8, settings.outputMaxSize());
+            state, new Account(HeapShare.REGISTRATIONS::bytes), settings.outputMaxSize());
     files = directory.map(path -> new RegistrationFiles(path, state.node().name())).orElse(null);
     heartbeats =
         files == null

@@ -18,7 +18,7 @@ public final class ProcessGauges {
     var heap = new SystemHeap();
     metrics.gauge(GaugeMetric.RUNTIME_ALLOC_BYTES, heap::usedBytes);
     metrics.gauge(GaugeMetric.RUNTIME_SYS_BYTES, runtime::totalMemory);
-    metrics.gauge(GaugeMetric.RUNTIME_MAX_HEAP_BYTES, runtime::maxMemory);
+    metrics.gauge(GaugeMetric.RUNTIME_MAX_HEAP_BYTES, heap::maxBytes);
     metrics.gauge(GaugeMetric.RUNTIME_NUM_GOROUTINES, Thread::activeCount);
     metrics.gauge(GaugeMetric.RUNTIME_TOTAL_GC_RUNS, heap::pauseCount);
     metrics.gauge(GaugeMetric.RUNTIME_TOTAL_GC_PAUSE_NS, () -> heap.totalPauses().toNanos());

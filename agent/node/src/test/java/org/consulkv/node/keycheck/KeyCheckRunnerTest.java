@@ -10,6 +10,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.server.keyvalue.keycheck.Assignment;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -39,7 +40,7 @@ class KeyCheckRunnerTest {
                     throw new AssertionError("no probe runs");
                   }),
           Duration.ZERO,
-          30 << 10,
+          new Account(30 << 10),
           time,
           random);
 

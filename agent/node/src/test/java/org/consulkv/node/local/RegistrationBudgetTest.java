@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.consulkv.config.definition.ServiceDefinition;
+import org.consulkv.limits.memory.Account;
 import org.junit.jupiter.api.Test;
 
 class RegistrationBudgetTest {
   private final SimulatedAgent agent = new SimulatedAgent();
-  private final RegistrationBudget budget = new RegistrationBudget(agent.state, 1 << 20, 4096);
+  private final RegistrationBudget budget =
+      new RegistrationBudget(agent.state, new Account(1 << 20), 4096);
 
   @Test
   void refusesServicesUntilOthersAreRemoved() {

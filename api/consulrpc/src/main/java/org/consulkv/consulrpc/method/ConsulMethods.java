@@ -35,7 +35,7 @@ public final class ConsulMethods {
   /// Returns the methods under Consul's names, such as `KVS.Get`. A handler takes the MessagePack
   /// body of a request, and returns that of the reply. Adds the routes that they need to the API.
   public static RpcMethods of(Agent agent, HttpServer http, ApiClient api) {
-    var proxies = new RegisteredProxies(HeapShare.AGENT_CACHE::bytes);
+    var proxies = new RegisteredProxies(HeapShare.PROXIES::bytes);
     http.serveToAgents(reading -> InternalRoutes.of(reading, agent, proxies));
     Optional<ModeController> modeController = agent.takeover().map(Takeover::modeController);
     RpcMethods.Decorator arrivals =

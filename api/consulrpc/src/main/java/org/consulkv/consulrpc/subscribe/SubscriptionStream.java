@@ -22,7 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +43,15 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
   /// The default limit of gRPC clients for a message.
   private static final int MAX_EVENT_BYTES = 4 << 20;
 
-  /// A subscription with long names counts as one more for each such part of their memory.
+  /// The memory of a subscription. One with long names counts as one more for each such part of
+  /// them.
   private static final int PERMIT_BYTES = 2048;
 
   private final Http2StreamChannel channel;
   private final Feeds feeds;
   private final RpcPeer peer;
-  private final Slots streams;
+  private final Account streams;
+  private final CallerId caller;
   private int permits;
   private @Nullable Future<?> requestTimer;
   private @Nullable ByteBuf received;
@@ -57,10 +61,11 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
   private boolean writing;
   private boolean ended;
 
-  SubscriptionStream(Http2StreamChannel channel, Feeds feeds, RpcPeer peer, Slots streams) {
+  SubscriptionStream(Http2StreamChannel channel, Feeds feeds, RpcPeer peer, Account streams) {
     this.channel = channel;
     this.feeds = feeds;
     this.peer = peer;
+    caller = CallerId.ofAddress(peer.ip());
     this.streams = streams;
   }
 
@@ -93,7 +98,7 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
 
   /// Ends the call if the server has no room.
   private boolean acquire(int more) {
-    if (!streams.tryAcquire(peer.host(), more)) {
+    if (!streams.tryReserve(caller, (long) more * PERMIT_BYTES)) {
       finish(GrpcStatus.RESOURCE_EXHAUSTED, "this server has too many subscriptions");
       return false;
     }
@@ -266,10 +271,10 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
     ended = true;
     stopReceiving();
     if (request == null) {
-      streams.release(peer.host(), permits);
+      streams.release(caller, (long) permits * PERMIT_BYTES);
     } else {
       int held = permits;
-      feeds.leave(request.query(), this, () -> streams.release(peer.host(), held));
+      feeds.leave(request.query(), this, () -> streams.release(caller, (long) held * PERMIT_BYTES));
     }
   }
 

@@ -3,6 +3,8 @@ package org.consulkv.consulrpc.subscribe;
 import io.netty.channel.ChannelPipeline;
 import java.time.Duration;
 import org.consulkv.consulrpc.api.ApiClient;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.node.Agent;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -15,13 +17,10 @@ public final class Subscriptions {
   /// Longer than an election takes.
   private static final Duration MAX_LEADERLESS = Duration.ofSeconds(15);
 
-  /// A stream takes about 2 KiB, so all of them may use an eighth of the heap.
-  private static final long HEAP_BYTES_PER_STREAM = 16 << 10;
-
   private final Feeds feeds;
   private final ServerState server;
   private final Duration maxLeaderless;
-  private final Slots streams;
+  private final Account streams;
 
   /// The facts about this server that end subscriptions. Its methods are called on any thread.
   public interface ServerState {
@@ -58,16 +57,16 @@ public final class Subscriptions {
         api,
         new Running(agent.server().orElseThrow(), agent.rpc().gate()),
         MAX_LEADERLESS,
-        Math.toIntExact(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_STREAM));
+        MemoryPlan.PROCESS.openRequests());
   }
 
   /// @param maxLeaderless how long a server without a leader keeps its agents
-  /// @param maxStreams the limit for all connections together; one host gets a quarter
-  public Subscriptions(ApiClient api, ServerState server, Duration maxLeaderless, int maxStreams) {
+  /// @param streams counts the memory of the subscriptions
+  public Subscriptions(ApiClient api, ServerState server, Duration maxLeaderless, Account streams) {
     feeds = new Feeds(api, server::restoreIndex);
     this.server = server;
     this.maxLeaderless = maxLeaderless;
-    streams = new Slots(maxStreams);
+    this.streams = streams;
   }
 
   /// Appends the handlers of HTTP/2 to a connection whose next bytes are the client's preface. They

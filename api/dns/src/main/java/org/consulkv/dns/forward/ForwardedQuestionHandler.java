@@ -72,7 +72,7 @@ public final class ForwardedQuestionHandler {
     this.queries = queries;
     this.serial = serial;
     this.servers = servers;
-    responses = new ServiceResponses(clock::nanos, HeapShare.DNS_AGENT_CACHE::bytes);
+    responses = new ServiceResponses(clock::nanos, HeapShare.DNS_SERVICES::bytes);
   }
 
   public void addTo(RpcMethods services) {

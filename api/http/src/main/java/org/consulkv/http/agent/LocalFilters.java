@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.format.filter.Filter;
@@ -17,8 +17,8 @@ public final class LocalFilters {
   private final QueryEvaluator evaluator;
 
   /// @param workers as from [QueryEvaluator#newWorkers]
-  public LocalFilters(Executor workers) {
-    evaluator = new QueryEvaluator(workers, HeapShare.BLOCKING_QUERIES.bytes());
+  public LocalFilters(Executor workers, Account waiting) {
+    evaluator = new QueryEvaluator(workers, waiting);
   }
 
   /// Returns the values that match the filter; at once if its text is empty. Fails if too many

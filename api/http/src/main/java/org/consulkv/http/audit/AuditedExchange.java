@@ -16,6 +16,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
@@ -230,7 +231,7 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   }
 
   @Override
-  public boolean reserve(long bytes) {
-    return delegate.reserve(bytes);
+  public boolean reserve(CallerId caller, long bytes) {
+    return delegate.reserve(caller, bytes);
   }
 }

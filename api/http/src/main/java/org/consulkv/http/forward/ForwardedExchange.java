@@ -18,6 +18,7 @@ import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -120,7 +121,7 @@ final class ForwardedExchange implements Exchange {
   }
 
   @Override
-  public boolean reserve(long bytes) {
+  public boolean reserve(CallerId caller, long bytes) {
     if (bytes <= MemoryBudget.SMALL_BYTES) {
       return true;
     }
@@ -129,7 +130,7 @@ final class ForwardedExchange implements Exchange {
       var _ = answer.whenComplete((_, _) -> begun.end());
       parsed = begun;
     }
-    return parsed.reserve(bytes);
+    return parsed.reserve(caller, bytes);
   }
 
   @Override

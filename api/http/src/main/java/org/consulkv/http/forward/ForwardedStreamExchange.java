@@ -15,6 +15,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -99,8 +100,8 @@ final class ForwardedStreamExchange implements Exchange {
   }
 
   @Override
-  public boolean reserve(long bytes) {
-    return bytes <= MemoryBudget.SMALL_BYTES || memory.reserve(bytes);
+  public boolean reserve(CallerId caller, long bytes) {
+    return bytes <= MemoryBudget.SMALL_BYTES || memory.reserve(caller, bytes);
   }
 
   @Override

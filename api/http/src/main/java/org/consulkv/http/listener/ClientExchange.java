@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.CallerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,7 +89,7 @@ final class ClientExchange implements Exchange {
   }
 
   @Override
-  public boolean reserve(long bytes) {
+  public boolean reserve(CallerId caller, long bytes) {
     long total = memoryBytes() + bytes;
     if (total <= MemoryBudget.SMALL_BYTES) {
       return true;
@@ -99,7 +100,7 @@ final class ClientExchange implements Exchange {
     if (memory == null) {
       memory = connection.beginTransfer();
     }
-    return memory.reserve(total);
+    return memory.reserve(caller, total);
   }
 
   @Override

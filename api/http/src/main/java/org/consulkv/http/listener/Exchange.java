@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.SocketAddress;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by
@@ -35,7 +36,7 @@ public interface Exchange {
   /// is answered. Replaces an earlier reservation.
   ///
   /// @return false if the budget has no room
-  boolean reserve(long bytes);
+  boolean reserve(CallerId caller, long bytes);
 
   /// The body as a stream, if [RequestHandler#streamsBody] returned true. Reading blocks.
   InputStream bodyStream();

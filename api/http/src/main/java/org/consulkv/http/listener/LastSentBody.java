@@ -6,7 +6,6 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: confined to its event loop.
 final class LastSentBody {
   /// Larger bodies would use too much memory outside the heap.
-  private static final long MAX_BYTES = Math.max(1 << 20, HeapShare.SHARED_ANSWER.bytes());
+  private static final long MAX_BYTES = Math.max(1 << 20, OutputBudget.MAX_SHARED_BYTES);
 
   /// Larger bodies are kept for a second only, which suffices to send one to all its clients.
   private static final int KEPT_BYTES = 1 << 20;

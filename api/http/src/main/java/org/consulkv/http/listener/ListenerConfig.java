@@ -6,6 +6,7 @@ import java.util.Map;
 import org.consulkv.config.AddressConfig.UnixSocketConfig;
 import org.consulkv.config.HttpConfig;
 import org.consulkv.config.ListenAddress;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 
 /// The configuration of a listener.
@@ -32,7 +33,7 @@ public record ListenerConfig(
     Map<String, String> responseHeaders,
     int loops,
     MemoryBudget input,
-    StreamBudget streams) {
+    Account streams) {
 
   public ListenerConfig {
     addresses = List.copyOf(addresses);

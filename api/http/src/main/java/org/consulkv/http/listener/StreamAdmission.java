@@ -6,13 +6,15 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.consulkv.limits.connections.ConnectionsByAddress;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.turns.CallerId;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether an HTTP/2 connection may have another stream. One stream is covered by the
-/// connection. Each further one counts in the [StreamBudget] if its caller has permissions and
-/// there is room, and otherwise as a connection of its address, as with HTTP/1. While a server is
-/// asked for the permissions, it counts in both, or waits if its address has no room.
+/// connection. Each further one counts in an [Account] if its caller has permissions and there is
+/// room, and otherwise as a connection of its address, as with HTTP/1. While a server is asked for
+/// the permissions, it counts in both, or waits if its address has no room.
 ///
 /// Threading: the connection's event loop.
 final class StreamAdmission {
@@ -23,18 +25,17 @@ final class StreamAdmission {
   private static final int TARGET_FACTOR = 16;
 
   private final @Nullable InetAddress client;
+  private final CallerId caller;
   private final ConnectionsByAddress clients;
   private final BooleanSupplier limitsClients;
-  private final StreamBudget budget;
+  private final Account budget;
   private boolean connectionIsUsed;
 
   /// @param limitsClients whether `clients` has a limit
   StreamAdmission(
-      Channel socket,
-      ConnectionsByAddress clients,
-      BooleanSupplier limitsClients,
-      StreamBudget budget) {
+      Channel socket, ConnectionsByAddress clients, BooleanSupplier limitsClients, Account budget) {
     client = socket.remoteAddress() instanceof InetSocketAddress it ? it.getAddress() : null;
+    caller = CallerId.ofAddress(client == null ? "" : client.getHostAddress());
     this.clients = clients;
     this.limitsClients = limitsClients;
     this.budget = budget;
@@ -58,9 +59,13 @@ final class StreamAdmission {
             + (hasBody ? uncountedBodyBytes(exchange) : 0);
     if (client == null || !limitsClients.getAsBoolean()) {
       ticket.count(true, bytes);
-    } else if (budget.tryAcquire(bytes)) { // limits the questions to servers, which outlive a reset
+    } else if (budget.tryReserve(
+        caller, bytes)) { // limits the questions to servers, which outlive a reset
       CompletableFuture<Boolean> permitted =
-          exchange.handler().hasAnyPermission().whenComplete((_, _) -> budget.release(bytes));
+          exchange
+              .handler()
+              .hasAnyPermission()
+              .whenComplete((_, _) -> budget.release(caller, bytes));
       ticket.pending = !permitted.isDone();
       ticket.count(!ticket.pending && permitted.join(), bytes);
       if (ticket.pending) {
@@ -107,8 +112,8 @@ final class StreamAdmission {
 
     private void count(boolean mayUseBudget, long bytes) {
       InetAddress limited = limitsClients.getAsBoolean() ? client : null;
-      if (mayUseBudget && budget.tryAcquire(bytes)) {
-        countAs(() -> budget.release(bytes));
+      if (mayUseBudget && budget.tryReserve(caller, bytes)) {
+        countAs(() -> budget.release(caller, bytes));
       } else if (release == null && limited != null && clients.enter(limited)) {
         countAs(() -> clients.leave(limited));
       }

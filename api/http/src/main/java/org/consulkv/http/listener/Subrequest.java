@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.SocketAddress;
+import org.consulkv.limits.turns.CallerId;
 
 /// A read without a body that an endpoint makes for its client.
 ///
@@ -41,7 +42,7 @@ public abstract class Subrequest implements Exchange {
   }
 
   @Override
-  public boolean reserve(long bytes) {
+  public boolean reserve(CallerId caller, long bytes) {
     return true; // there is no buffered body
   }
 

@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import org.consulkv.http.listener.BoundedOutput;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe; two threads may encode the same body at the same time.
 public final class ReadResult<T> implements QueryEvaluator.Measured {
   /// Longer bodies are not shared by clients but streamed to each.
-  private static final long MAX_SHARED_BYTES = HeapShare.SHARED_ANSWER.bytes();
+  private static final long MAX_SHARED_BYTES = OutputBudget.MAX_SHARED_BYTES;
 
   private final T value;
   private final ResponseFormat<T> format;

@@ -169,7 +169,10 @@ public final class RequestBudget {
       refuseIf(!request.caller().hasAnyPermission());
     }
     long built = Math.min(values, JsonReader.MAX_VALUES);
-    if (!request.exchange().reserve(2L * body.length + built * BYTES_PER_VALUE)) {
+    long bytes = 2L * body.length + built * BYTES_PER_VALUE;
+    CallerId caller =
+        request.isAuthenticated() ? request.caller().id() : CallerId.ofAddress(request.clientIp());
+    if (!request.exchange().reserve(caller, bytes)) {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");
     }

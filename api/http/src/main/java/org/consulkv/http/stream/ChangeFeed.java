@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
@@ -26,7 +26,7 @@ final class ChangeFeed {
   /// Polls that are served before other connections of the event loop proceed.
   private static final int SLICE = 256;
 
-  private static final long MAX_SHARED_BYTES = HeapShare.SHARED_ANSWER.bytes();
+  private static final long MAX_SHARED_BYTES = OutputBudget.MAX_SHARED_BYTES;
 
   private final EventLoop loop;
   private final EventFormat format;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.filter.Selectors;
@@ -15,7 +16,7 @@ class LocalFiltersTest {
       Selectors.<String>builder().text("Name", text -> text).build();
 
   private final List<Runnable> tasks = new ArrayList<>();
-  private final LocalFilters filters = new LocalFilters(tasks::add);
+  private final LocalFilters filters = new LocalFilters(tasks::add, new Account(1 << 20));
 
   @Test
   void evaluatesAFilterOnAnotherThread() {

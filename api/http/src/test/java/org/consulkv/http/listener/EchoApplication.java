@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.consulkv.config.HttpConfig;
+import org.consulkv.limits.memory.MemoryPlan;
 
 /// Responds with the method, target and body of each request. Requests below `/park` are answered
 /// later.
@@ -42,7 +43,7 @@ final class EchoApplication implements RequestHandlers {
         java.util.Map.of("X-Test", "yes"),
         1,
         input,
-        StreamBudget.PROCESS);
+        MemoryPlan.PROCESS.openRequests());
   }
 
   static org.consulkv.config.ListenAddress loopback() {

@@ -25,6 +25,7 @@ import java.util.zip.GZIPInputStream;
 import org.consulkv.config.AddressConfig;
 import org.consulkv.config.HttpConfig;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
@@ -43,7 +44,7 @@ class Http2ServerConnectionTest {
 
   private final EchoApplication echo = new EchoApplication();
   private final MemoryBudget input = new MemoryBudget(200_000, new SystemClock());
-  private final StreamBudget streams = new StreamBudget(100_000);
+  private final Account streams = new Account(100_000);
   private final BlockingQueue<Exchange> held = new LinkedBlockingQueue<>();
   private final CompletableFuture<Void> largeAdmitted = new CompletableFuture<>();
   private final CompletableFuture<Boolean> resolved = new CompletableFuture<>();
@@ -125,7 +126,7 @@ class Http2ServerConnectionTest {
       each.close();
     }
     assertThat(input.heldBytes()).isZero();
-    assertThat(streams.heldBytes()).isZero();
+    assertThat(streams.usedBytes()).isZero();
   }
 
   @Test
@@ -319,7 +320,7 @@ class Http2ServerConnectionTest {
     resolved.complete(false);
     assertThat(waiting.status()).isEqualTo(429);
     assertThat(handled).hasValue(CONNECTIONS);
-    assertThat(streams.heldBytes()).isZero();
+    assertThat(streams.usedBytes()).isZero();
   }
 
   @Test
@@ -328,11 +329,11 @@ class Http2ServerConnectionTest {
     client.get("/park");
     client.get("/park", "unresolved", "t").reset();
     client.sync();
-    assertThat(streams.heldBytes()).isPositive();
+    assertThat(streams.usedBytes()).isPositive();
 
     resolved.complete(true);
     client.sync();
-    assertThat(streams.heldBytes()).isZero();
+    assertThat(streams.usedBytes()).isZero();
   }
 
   @Test

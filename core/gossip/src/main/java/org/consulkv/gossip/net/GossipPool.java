@@ -36,6 +36,7 @@ import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.Swim;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.SwimCodec;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe. All work is done on one event loop.
 @SuppressWarnings("FutureReturnValueIgnored") // Failed steps are logged by the loop.
 public final class GossipPool implements AutoCloseable {
-  /// One member for 16 kB of heap; 8,192 for 128 MB.
-  private static final int MAX_MEMBERS =
-      Math.clamp(Runtime.getRuntime().maxMemory() >> 14, Swim.Dependencies.MIN_MEMBERS, 65_536);
+  /// An estimate for a member with the usual tags.
+  private static final int MEMBER_BYTES = 512;
 
   private final PoolConfig config;
   private final Runnable releaseLoop;
@@ -137,7 +137,8 @@ public final class GossipPool implements AutoCloseable {
               SwimCodec::size,
               node -> config.admission().refusalReason(node).isEmpty(),
               config.admission()::id,
-              MAX_MEMBERS,
+              (int)
+                  Math.max(Swim.Dependencies.MIN_MEMBERS, HeapShare.MEMBERS.bytes() / MEMBER_BYTES),
               metrics);
       Serf serf = new Serf(config.serf(), self, keyring, dependencies, randomSource);
       GossipLoop loop = new GossipLoop(eventLoop, serf, config, clock, codec, listener, snapshot);

@@ -50,7 +50,7 @@ final class StreamExchanges {
   private static final Logger LOG = LoggerFactory.getLogger(StreamExchanges.class);
 
   /// Maximum length of a message. The state of a pool of 10,000 members has 3 MB.
-  private static final int LIMIT_BYTES = (int) HeapShare.GOSSIP_STREAM.bytes();
+  private static final int LIMIT_BYTES = (int) Math.min(HeapShare.INPUT.bytes() / 4, 20L << 20);
 
   /// How long a message may take to arrive, as a multiple of the time between two reads.
   private static final int MESSAGE_TIMEOUTS = 3;

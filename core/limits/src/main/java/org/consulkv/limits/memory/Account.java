@@ -3,6 +3,7 @@ package org.consulkv.limits.memory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.consulkv.limits.turns.CallerId;
 
 /// Counts the bytes of one share of the heap, by caller.
@@ -22,7 +23,7 @@ public final class Account {
   /// The memory of an entry of `callers`. It counts as used, which bounds their number.
   private static final int CALLER_BYTES = 128;
 
-  private final long limitBytes;
+  private final LongSupplier limit;
   private final Map<CallerId, Holding> callers = new HashMap<>();
   private long systemBytes;
   private volatile long usedBytes;
@@ -32,7 +33,12 @@ public final class Account {
   }
 
   public Account(long limitBytes) {
-    this.limitBytes = limitBytes;
+    this(() -> limitBytes);
+  }
+
+  /// @param limitBytes read at each reservation, with the monitor held; must not block
+  public Account(LongSupplier limitBytes) {
+    limit = limitBytes;
   }
 
   /// Counts the bytes until [#release], if the caller may have them.
@@ -47,6 +53,7 @@ public final class Account {
   }
 
   private boolean fits(CallerId caller, long bytes) {
+    long limitBytes = limitBytes();
     long reserveBytes = limitBytes / RESERVE_PART;
     long freeBytes = limitBytes - usedBytes - bytes;
     if (caller.kind() == CallerId.Kind.SYSTEM) {
@@ -83,7 +90,7 @@ public final class Account {
   }
 
   public long limitBytes() {
-    return limitBytes;
+    return limit.getAsLong();
   }
 
   public long usedBytes() {
@@ -99,7 +106,7 @@ public final class Account {
   }
 
   public boolean isExceeded() {
-    return usedBytes > limitBytes;
+    return usedBytes > limitBytes();
   }
 
   /// Returns the caller that holds most, other than [CallerId#SYSTEM]. Visits all callers.

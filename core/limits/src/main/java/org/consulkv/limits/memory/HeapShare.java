@@ -1,64 +1,105 @@
 package org.consulkv.limits.memory;
 
-/// The maximum memory of each buffer and cache. They are listed in one place so that their sum
-/// stays below half of the heap; the other half is for a server's state.
+/// The shares of the heap, apart from a server's state. [MemoryPlan] applies them to a process.
+///
+/// The arguments are the scope, the divisors of the heap on a server and on a client agent (0 if
+/// that role does not use the share), and the maximum in MiB. `docs/reference/sizing.md` has the
+/// same table.
 public enum HeapShare {
-  /// Requests, frames and streams that have not arrived completely.
-  INPUT(8, Long.MAX_VALUE),
+  /// Requests, frames and gossip that are being received or parsed.
+  INPUT(Scope.PROCESS, 8, 8),
 
   /// Responses that are being sent. With their buffers outside the heap they may use twice as much.
-  OUTPUT(16, Long.MAX_VALUE),
+  OUTPUT(Scope.PROCESS, 16, 16),
+
+  /// Calls of agents, streams of HTTP/2, subscriptions and long queries that wait. This is the
+  /// guaranteed part; see [MemoryPlan#openRequests].
+  OPEN_REQUESTS(Scope.PROCESS, 64, 64),
+
+  /// Replaced rows that streamed responses still refer to. This is the guaranteed part; see
+  /// [MemoryPlan#replacedRowsBytes].
+  REPLACED_ROWS(Scope.PROCESS, 256, 0),
+
   /// Commands that wait to be written to the log.
-  LOG_QUEUE(16, 128L << 20),
+  LOG_QUEUE(Scope.AGENT, 64, 0, 128),
 
   /// The most recent entries of the log, for followers that are behind.
-  LOG_CACHE(32, 48L << 20),
+  LOG_CACHE(Scope.AGENT, 64, 0, 48),
 
   /// The previous values of rows that were changed or deleted recently.
-  CHANGE_LOG(128, 16L << 20),
+  CHANGE_LOG(Scope.AGENT, 128, 0, 16),
+
+  /// The members of gossip.
+  MEMBERS(Scope.AGENT, 32, 32, 32),
+
+  /// Services and checks that are registered with the agent through the API.
+  REGISTRATIONS(Scope.AGENT, 64, 8),
+
+  /// The own checks of keys that the agent runs.
+  KEY_CHECKS(Scope.AGENT, 64, 8),
+
+  /// The checks of keys that the leader runs for the servers.
+  SERVER_CHECKS(Scope.AGENT, 64, 0),
+
+  /// Parsed and compiled rules of policies.
+  RULES(Scope.AGENT, 64, 0),
+
+  /// Tokens that the primary datacenter has resolved.
+  PRIMARY_TOKENS(Scope.AGENT, 256, 0),
+
+  /// Tokens that a server of this datacenter has resolved. A client agent has two such caches.
+  REMOTE_TOKENS(Scope.AGENT, 512, 16),
 
   /// Encoded responses to reads, with their queries.
-  RESPONSES(32, 64L << 20),
+  RESPONSES(Scope.AGENT, 64, 0, 64),
 
-  /// An encoded response that is shared by coalesced blocking queries. Longer ones are encoded for
-  /// each client.
-  SHARED_ANSWER(128, 8L << 20),
-
-  /// Requests with `?cached`.
-  CACHED_READS(128, 16L << 20),
+  /// The queries of requests with `?cached`.
+  CACHED_READS(Scope.AGENT, 512, 0, 16),
 
   /// The names of the keys that were sent to streams of passing keys.
-  PASSING_SETS(128, 32L << 20),
+  PASSING_SETS(Scope.AGENT, 256, 0, 32),
 
-  /// Long blocking queries.
-  BLOCKING_QUERIES(32, Long.MAX_VALUE),
+  /// Responses to forwarded requests with `?cached`.
+  AGENT_CACHE(Scope.AGENT, 256, 32, 64),
 
-  /// Responses of servers that a client agent caches. On a server, the proxies of Consul's agents.
-  AGENT_CACHE(32, 64L << 20),
-
-  /// Responses to forwarded DNS queries, which a client agent or a server caches.
-  DNS_AGENT_CACHE(32, 64L << 20),
+  /// The settings of proxies as Consul's agents sent them.
+  PROXIES(Scope.AGENT, 512, 0, 64),
 
   /// Encoded DNS responses of all event loops.
-  DNS_ANSWERS(32, 64L << 20),
+  DNS_ANSWERS(Scope.AGENT, 256, 32, 64),
 
-  /// One gossip message over a stream.
-  GOSSIP_STREAM(32, 20L << 20);
+  /// Responses to the DNS questions that the agent has forwarded.
+  DNS_AGENT_CACHE(Scope.AGENT, 512, 32, 64),
 
-  private final int part;
-  private final long maxBytes;
+  /// Responses to the DNS questions that other agents have forwarded.
+  DNS_SERVICES(Scope.AGENT, 128, 0, 64);
 
-  HeapShare(int part, long maxBytes) {
-    this.part = part;
-    this.maxBytes = maxBytes;
+  /// The way in which the agents of one process have a share together.
+  enum Scope {
+    /// They use one account.
+    PROCESS,
+    /// Each gets an equal part.
+    AGENT
   }
 
-  /// The size on this process's heap.
+  final Scope scope;
+  final int serverDivisor;
+  final int clientDivisor;
+  final int maxMebibytes;
+
+  HeapShare(Scope scope, int serverDivisor, int clientDivisor) {
+    this(scope, serverDivisor, clientDivisor, Integer.MAX_VALUE);
+  }
+
+  HeapShare(Scope scope, int serverDivisor, int clientDivisor, int maxMebibytes) {
+    this.scope = scope;
+    this.serverDivisor = serverDivisor;
+    this.clientDivisor = clientDivisor;
+    this.maxMebibytes = maxMebibytes;
+  }
+
+  /// The present size for one agent of this process.
   public long bytes() {
-    return bytes(Runtime.getRuntime().maxMemory());
-  }
-
-  long bytes(long heapBytes) {
-    return Math.min(heapBytes / part, maxBytes);
+    return MemoryPlan.PROCESS.bytes(this);
   }
 }

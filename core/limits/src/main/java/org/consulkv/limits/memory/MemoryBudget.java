@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -31,28 +32,38 @@ public final class MemoryBudget {
   private final long limitBytes;
   private final Clock clock;
   private final Set<Transfer> transfers = new HashSet<>();
-  private long heldBytes;
+
+  /// The messages that were received completely. They cannot be closed, so callers are refused.
+  private final Account received;
+
+  private long incompleteBytes;
 
   public MemoryBudget(long limitBytes, Clock clock) {
     this.limitBytes = limitBytes;
     this.clock = clock;
+    received = new Account(limitBytes);
   }
 
   /// Registers a message without memory.
   ///
   /// @param close ends the transfer and frees its memory soon; called at most once, on any thread
   public Transfer begin(Runnable close) {
-    return new Transfer(close);
+    return begin(CallerId.SYSTEM, close);
+  }
+
+  /// As [#begin(Runnable)], for a message whose caller is known.
+  public Transfer begin(CallerId caller, Runnable close) {
+    return new Transfer(caller, close);
   }
 
   /// Memory of all counted messages.
   public synchronized long heldBytes() {
-    return heldBytes;
+    return incompleteBytes + received.usedBytes();
   }
 
   private List<Transfer> closeSlowest(long nowNanos) {
     List<Transfer> closed = new ArrayList<>();
-    while (heldBytes > limitBytes && transfers.size() > 1) {
+    while (heldBytes() > limitBytes && transfers.size() > 1) {
       Transfer slowest = slowest(nowNanos);
       if (slowest == null) {
         break;
@@ -79,13 +90,15 @@ public final class MemoryBudget {
   /// Threading: used by one thread at a time, but the budget can close it; guarded by the budget.
   public final class Transfer {
     private final Runnable close;
+    private CallerId owner;
     private long bytes;
     private double recentBytes;
     private long sinceNanos;
     private boolean complete;
     private boolean closed;
 
-    private Transfer(Runnable close) {
+    private Transfer(CallerId owner, Runnable close) {
+      this.owner = owner;
       this.close = close;
     }
 
@@ -112,24 +125,30 @@ public final class MemoryBudget {
       return open;
     }
 
-    /// Sets the memory of a message that was received completely, if that fits into the limit after
-    /// closing incomplete messages, or if it is the only large one.
+    /// As [#reserve(CallerId, long)], for the caller that the message was begun with.
+    public boolean reserve(long memoryBytes) {
+      return reserve(owner, memoryBytes);
+    }
+
+    /// Sets the memory of a message that was received completely, if its caller may have that much
+    /// of the [Account] of such messages. Closes incomplete messages to make room.
     ///
     /// @return false if it does not fit; the message then keeps its previous memory
-    public boolean reserve(long memoryBytes) {
+    public boolean reserve(CallerId caller, long memoryBytes) {
       List<Transfer> slow;
       synchronized (MemoryBudget.this) {
-        long others = 0;
-        if (heldBytes - bytes + memoryBytes > limitBytes) {
-          for (Transfer other : transfers) {
-            others += other.complete && other != this ? other.bytes : 0;
-          }
-        }
-        if (closed || (others > 0 && others + memoryBytes > limitBytes)) {
+        if (closed) {
           return false;
         }
+        long before = bytes;
+        hold(0);
+        if (!received.tryReserve(caller, memoryBytes)) {
+          hold(before);
+          return false;
+        }
+        owner = caller;
         complete = true;
-        hold(memoryBytes);
+        track(memoryBytes);
         slow = closeSlowest(clock.nanos());
       }
       slow.forEach(transfer -> transfer.close.run());
@@ -139,7 +158,10 @@ public final class MemoryBudget {
     /// Marks the message as received completely. It still counts but is not closed any more.
     public void complete() {
       synchronized (MemoryBudget.this) {
+        long before = bytes;
+        hold(0);
         complete = true;
+        hold(before);
       }
     }
 
@@ -152,7 +174,15 @@ public final class MemoryBudget {
     }
 
     private void hold(long memoryBytes) {
-      heldBytes += memoryBytes - bytes;
+      if (complete) {
+        received.add(owner, memoryBytes - bytes);
+      } else {
+        incompleteBytes += memoryBytes - bytes;
+      }
+      track(memoryBytes);
+    }
+
+    private void track(long memoryBytes) {
       bytes = memoryBytes;
       if (memoryBytes == 0) {
         transfers.remove(this);

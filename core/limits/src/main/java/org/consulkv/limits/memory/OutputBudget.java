@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// built already or report a write, displace the ones that have waited longest.
 ///
 /// A streamed response also keeps rows in memory that are replaced while it is sent. When these
-/// exceed twice the limit, the oldest streams are closed.
+/// exceed their own limit, the oldest streams are closed.
 ///
 /// Threading: thread-safe; guarded by its own monitor.
 public final class OutputBudget {
   /// Output of all agents in this process, which share one heap.
   public static final OutputBudget PROCESS =
-      new OutputBudget(HeapShare.OUTPUT.bytes(), new SystemClock());
+      new OutputBudget(
+          HeapShare.OUTPUT.bytes(), MemoryPlan.PROCESS::replacedRowsBytes, new SystemClock());
+
+  /// The longest encoded response that clients share. Longer ones are encoded for each client.
+  public static final long MAX_SHARED_BYTES = Math.min(HeapShare.OUTPUT.bytes() / 8, 8L << 20);
 
   /// A client that has read nothing for this long counts as stalled.
   static final Duration STALLED = Duration.ofSeconds(1);
@@ -41,7 +47,11 @@ public final class OutputBudget {
   private final SequencedSet<Charge> waiting = new LinkedHashSet<>();
 
   private final IdentityHashMap<Object, Integer> sharers = new IdentityHashMap<>();
-  private long heldBytes;
+
+  /// Not divided by caller, because responses share their memory.
+  private final Account held;
+
+  private final LongSupplier replacedLimitBytes;
   private long sharedBytes;
 
   /// The streamed responses, the oldest first, each with the `replacedBytes` at its start.
@@ -51,7 +61,9 @@ public final class OutputBudget {
   private long startedStreams;
   private volatile long newestStream;
 
-  public OutputBudget(long limitBytes, Clock clock) {
+  public OutputBudget(long limitBytes, LongSupplier replacedLimitBytes, Clock clock) {
+    held = new Account(limitBytes);
+    this.replacedLimitBytes = replacedLimitBytes;
     this.limitBytes = limitBytes;
     this.clock = clock;
   }
@@ -63,19 +75,19 @@ public final class OutputBudget {
     public static final Shared NONE = new Shared(new Object(), 0);
   }
 
-  public synchronized long heldBytes() {
-    return heldBytes;
+  public long heldBytes() {
+    return held.usedBytes();
   }
 
   /// Whether another long response may begin.
   public synchronized boolean hasRoom() {
     closeStalled();
-    return heldBytes < 2 * limitBytes;
+    return heldBytes() < 2 * limitBytes;
   }
 
   /// Whether the limit is exceeded, so that responses should avoid copies.
-  public synchronized boolean isExceeded() {
-    return heldBytes > limitBytes;
+  public boolean isExceeded() {
+    return held.isExceeded();
   }
 
   /// Blocks while the results and bodies of responses alone exceed the limit, for at most two
@@ -98,7 +110,7 @@ public final class OutputBudget {
   public synchronized Charge charge(long ownBytes, Shared shared) {
     long added = sharers.merge(shared.owner(), 1, Integer::sum) == 1 ? shared.bytes() : 0;
     sharedBytes += added;
-    heldBytes += ownBytes + added;
+    held.add(CallerId.SYSTEM, ownBytes + added);
     closeStalled();
     return new Charge(ownBytes, shared);
   }
@@ -120,7 +132,8 @@ public final class OutputBudget {
   /// Counts a row that was replaced in the state, and that a stream may still refer to.
   public synchronized void replaced(long bytes) {
     replacedBytes += bytes;
-    while (!streams.isEmpty() && replacedBytes - streams.firstEntry().getValue() > 2 * limitBytes) {
+    while (!streams.isEmpty()
+        && replacedBytes - streams.firstEntry().getValue() > replacedLimitBytes.getAsLong()) {
       streams.firstEntry().getKey().close();
     }
   }
@@ -138,9 +151,9 @@ public final class OutputBudget {
   }
 
   private void closeStalled() {
-    while (heldBytes > limitBytes && !waiting.isEmpty()) {
+    while (isExceeded() && !waiting.isEmpty()) {
       Charge oldest = waiting.getFirst();
-      if (heldBytes <= 3 * limitBytes && clock.nanos() - oldest.sinceNanos < STALLED.toNanos()) {
+      if (heldBytes() <= 3 * limitBytes && clock.nanos() - oldest.sinceNanos < STALLED.toNanos()) {
         return;
       }
       oldest.close();
@@ -206,7 +219,7 @@ public final class OutputBudget {
           boolean last = sharers.compute(shared.owner(), (_, count) -> oneLess(count)) == null;
           long freed = last ? shared.bytes() : 0;
           sharedBytes -= freed;
-          heldBytes -= ownBytes + freed;
+          held.release(CallerId.SYSTEM, ownBytes + freed);
           shared = Shared.NONE;
           if (freed > 0) {
             OutputBudget.this.notifyAll();

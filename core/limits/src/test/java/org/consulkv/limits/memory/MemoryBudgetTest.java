@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.consulkv.limits.memory.MemoryBudget.Transfer;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.SystemClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +41,18 @@ class MemoryBudgetTest {
 
   private void pass(Duration time) {
     nowNanos += time.toNanos();
+  }
+
+  @Test
+  void oneCallerCannotFillItWithReceivedMessages() {
+    var input = new MemoryBudget(1_000_000, new SystemClock());
+    int granted = 0;
+    while (input.begin(() -> {}).reserve(CallerId.ofToken("greedy"), 50_000)) {
+      granted++;
+    }
+
+    assertThat(granted).isEqualTo(16);
+    assertThat(input.begin(CallerId.ofToken("modest"), () -> {}).reserve(50_000)).isTrue();
   }
 
   @Test

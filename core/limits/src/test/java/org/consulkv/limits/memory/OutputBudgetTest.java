@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class OutputBudgetTest {
   private long nowNanos;
-  private final OutputBudget budget = new OutputBudget(100, new ManualClock());
+  private final OutputBudget budget = new OutputBudget(100, () -> 200, new ManualClock());
   private final List<String> closed = new ArrayList<>();
 
   private final class ManualClock implements Clock {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
@@ -319,7 +320,7 @@ public final class SnapshotOperations {
   private void requireMemory(UploadedSnapshot received) {
     try (InputStream state = received.open()) {
       writes.requireMemoryForRestore(
-          StateImage.restoreBytes(Tables.SCHEMA, state, Runtime.getRuntime().maxMemory()));
+          StateImage.restoreBytes(Tables.SCHEMA, state, HeapShare.INPUT.bytes()));
     } catch (IOException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);

@@ -20,6 +20,7 @@ import java.util.zip.ZipException;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.tar.Tar;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.server.cluster.migration.ConsulImport;
 import org.consulkv.server.cluster.migration.ConversionReport;
 import org.consulkv.server.engine.error.ApiException;
@@ -37,9 +38,9 @@ final class UploadedSnapshot implements AutoCloseable {
   private static final int SMALL_FILE_BYTES = 1 << 20;
   private static final int MAX_FILES = 64;
 
-  /// The decompressed size in multiples of the heap. The state must fit into the heap, but the
-  /// format of Consul is longer, and has records that are not restored.
-  private static final int MAX_HEAPS = 4;
+  /// The decompressed size in multiples of the share for input: four heaps. The state must fit into
+  /// the heap, but the format of Consul is longer, and has records that are not restored.
+  private static final int MAX_INPUTS = 32;
 
   private static final int GZIP_HEADER_BYTES = 10;
   private static final int BUFFER_BYTES = 1 << 16;
@@ -53,7 +54,7 @@ final class UploadedSnapshot implements AutoCloseable {
   /// @param spool directory for the temporary file
   /// @throws ApiException if the archive is invalid or damaged
   static UploadedSnapshot receive(InputStream in, Path spool) {
-    return receive(in, spool, MAX_HEAPS * Runtime.getRuntime().maxMemory());
+    return receive(in, spool, MAX_INPUTS * HeapShare.INPUT.bytes());
   }
 
   /// @param limitBytes of the decompressed archive

@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.server.engine.error.ApiException;
@@ -49,8 +49,7 @@ public final class BlockingQueries {
   private final Supplier<Snapshot> snapshots;
   private final Executor fallback;
   private final int limit;
-  private final long limitBytes;
-  private final AtomicLong queryBytes = new AtomicLong();
+  private final Account memory;
   private final AtomicInteger parked = new AtomicInteger();
   private final ConcurrentHashMap<BlockingQuery<?>, QueryGroup<?>> groups =
       new ConcurrentHashMap<>();
@@ -59,20 +58,15 @@ public final class BlockingQueries {
   /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
   ///   down
   /// @param limit maximum number of waiters
+  /// @param memory counts long queries
   public BlockingQueries(
-      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit) {
-    this(snapshots, timers, fallback, limit, HeapShare.BLOCKING_QUERIES.bytes());
-  }
-
-  /// @param limitBytes maximum total size of long queries
-  BlockingQueries(
-      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, long limitBytes) {
+      Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, Account memory) {
     this.timers = timers;
-    this.limitBytes = limitBytes;
+    this.memory = memory;
     this.snapshots = snapshots;
     this.fallback = fallback;
     this.limit = limit;
-    evaluator = new QueryEvaluator(fallback, limitBytes);
+    evaluator = new QueryEvaluator(fallback, memory);
   }
 
   public QueryEvaluator evaluator() {
@@ -155,14 +149,14 @@ public final class BlockingQueries {
     long counted = groupBytes <= SHORT_BYTES ? 0 : groupBytes;
     if (passes(result.index(), snapshot.restoreIndex(), askedIndex)) {
       // The waiters that join during the pause keep the group, so its memory counts from now on.
-      if (isLarge(evaluation) && reserve(counted)) {
+      if (isLarge(evaluation) && reserve(waiter.caller(), counted)) {
         new QueryGroup<>(this, query, waiter.caller(), counted, snapshot.restoreIndex())
             .openPaused(evaluation);
       }
       waiter.answer(indexedFor(askedIndex, result));
       return ParkedQuery.ANSWERED;
     }
-    if (!reserve(counted)) {
+    if (!reserve(waiter.caller(), counted)) {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS, "Too many long blocking queries are waiting");
     }
@@ -172,7 +166,7 @@ public final class BlockingQueries {
     try {
       group.join(member);
     } catch (ApiException refused) {
-      queryBytes.addAndGet(-group.takeQueryBytes());
+      release(group);
       throw refused;
     }
     if (!group.open(watches, evaluation)) {
@@ -223,12 +217,16 @@ public final class BlockingQueries {
   }
 
   /// Counts the memory of one more group; returns false if there is no room for it.
-  private boolean reserve(long bytes) {
-    if (bytes > 0 && queryBytes.addAndGet(bytes) > limitBytes) {
-      queryBytes.addAndGet(-bytes);
-      return false;
+  private boolean reserve(CallerId caller, long bytes) {
+    // An empty account would grant any size, and no protocol limits the watches of a query.
+    return bytes == 0 || (bytes <= memory.limitBytes() / 4 * 3 && memory.tryReserve(caller, bytes));
+  }
+
+  private void release(QueryGroup<?> group) {
+    long bytes = group.takeQueryBytes();
+    if (bytes > 0) {
+      memory.release(group.owner(), bytes);
     }
-    return true;
   }
 
   void ended(int count) {
@@ -242,7 +240,7 @@ public final class BlockingQueries {
 
   void closed(QueryGroup<?> group) {
     groups.remove(group.query(), group);
-    queryBytes.addAndGet(-group.takeQueryBytes());
+    release(group);
   }
 
   /// Runs a task on the waiters' executor, or on the fallback if that has been shut down.

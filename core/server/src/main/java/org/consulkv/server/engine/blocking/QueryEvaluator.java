@@ -62,11 +62,10 @@ public final class QueryEvaluator {
   }
 
   /// @param workers as from [#newWorkers]
-  /// @param limitBytes maximum memory of the requests that wait for their first evaluation
-  public QueryEvaluator(Executor workers, long limitBytes) {
+  /// @param waiting counts the requests that wait for their first evaluation
+  public QueryEvaluator(Executor workers, Account waiting) {
     this.workers = workers;
-    turns =
-        Turns.forWork(THREADS, QueueLimits.of(new Account(limitBytes), MAX_WAIT, new Refusal()));
+    turns = Turns.forWork(THREADS, QueueLimits.of(waiting, MAX_WAIT, new Refusal()));
   }
 
   /// A full queue has had status 503 since release 1.0.0, which therefore stays.

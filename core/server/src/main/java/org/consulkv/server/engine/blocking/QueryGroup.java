@@ -84,6 +84,10 @@ final class QueryGroup<R> {
     this.restoreIndex = restoreIndex;
   }
 
+  CallerId owner() {
+    return owner;
+  }
+
   BlockingQueries engine() {
     return engine;
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Heap;
 import org.slf4j.Logger;
@@ -11,10 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /// Estimates how many bytes of rows this server can store.
 ///
-/// Rows may take 60 % of the heap, or 40 % if there are other servers: a server that installs their
-/// snapshot holds two states for a moment. The capacity is smaller if a full garbage collection has
-/// shown that other objects need more than their share. Only then does this class start full
-/// collections, to see when they are gone: a healthy server is never paused.
+/// The [MemoryPlan] gives rows 60 % of the heap, or 40 % if there are other servers: a server that
+/// installs their snapshot holds two states for a moment. The capacity is smaller if a full garbage
+/// collection has shown that other objects need more than their share. Only then does this class
+/// start full collections, to see when they are gone: a healthy server is never paused.
 ///
 /// Threading: guarded by its own lock.
 public final class StoreCapacity {
@@ -25,7 +26,7 @@ public final class StoreCapacity {
   private static final int USABLE = 80;
 
   /// The least percentage of the heap that is left to everything but rows.
-  private static final int OTHER = 20;
+  private static final int OTHER = USABLE - MemoryPlan.STATE_PERCENT;
 
   /// The heap is not inspected while the rows use less than this fraction of it.
   private static final int SMALL = 8;
@@ -48,6 +49,7 @@ public final class StoreCapacity {
   private static final Duration COLLECTION_INTERVAL_AFTER_DELETIONS = Duration.ofSeconds(2);
 
   private final Heap heap;
+  private final MemoryPlan plan;
   private final LongSupplier rowBytes;
   private final BooleanSupplier alone;
   private final Clock clock;
@@ -64,9 +66,11 @@ public final class StoreCapacity {
 
   /// @param rowBytes returns the size of all rows in bytes
   /// @param alone returns whether this is the only server
-  public StoreCapacity(Heap heap, LongSupplier rowBytes, BooleanSupplier alone, Clock clock) {
+  public StoreCapacity(
+      Heap heap, MemoryPlan plan, LongSupplier rowBytes, BooleanSupplier alone, Clock clock) {
     this.alone = alone;
     this.heap = heap;
+    this.plan = plan;
     this.rowBytes = rowBytes;
     this.clock = clock;
     this.leastOther = heap.maxBytes() / 100 * OTHER;
@@ -93,7 +97,8 @@ public final class StoreCapacity {
   /// Returns the last measured capacity in bytes.
   public synchronized long known() {
     long room = Math.max(0, heap.maxBytes() / 100 * USABLE - other);
-    return alone.getAsBoolean() ? room : room * 2 / 3;
+    boolean isAlone = alone.getAsBoolean();
+    return Math.min(plan.stateBytes(isAlone), isAlone ? room : room * 2 / 3);
   }
 
   /// The size of all rows in bytes.

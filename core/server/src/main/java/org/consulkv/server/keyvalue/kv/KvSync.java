@@ -65,7 +65,8 @@ public record KvSync(
   }
 
   private KvOutcome.Synced runBlocking(Context context) {
-    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
+    MemoryBudget.Transfer memory =
+        MemoryBudget.INPUT.begin(context.caller().id(), Thread.currentThread()::interrupt);
     try {
       List<Edit> edits = SyncBody.read(body, prefix, maxValueBytes, memory);
       // The client decides how long the upload takes, and its token may be gone by now.

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -40,9 +41,6 @@ import org.jspecify.annotations.Nullable;
 public final class AclResolver {
   /// The error message for a token that does not exist.
   public static final String NOT_FOUND = "ACL not found";
-
-  /// Memory of the parsed and compiled rules that are kept. More are rare, and only cost time.
-  public static final long KEPT_RULES_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
   /// The longest secret that is looked up on other agents.
   public static final int MAX_SECRET_LENGTH = 1_024;
@@ -152,7 +150,7 @@ public final class AclResolver {
     ResolvedToken resolved = kept.bySecret.get(asked);
     if (resolved == null) {
       // Not for unknown secrets, with which anybody could cause rules to be compiled again.
-      if (kept.compiled.bytes.get() > KEPT_RULES_BYTES
+      if (kept.compiled.bytes.get() > HeapShare.RULES.bytes()
           && AclQueries.tokenBySecret(snapshot, WatchSet.NONE, asked).value().isPresent()) {
         results = Results.none();
         kept = resultsOf(snapshot);

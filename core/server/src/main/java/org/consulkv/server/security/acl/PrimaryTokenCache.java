@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -77,7 +78,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
   /// @param settings of a secondary datacenter
   public PrimaryTokenCache(
       PrimaryDatacenter primary, Clock clock, Timers timers, AclSettings settings) {
-    this(primary, clock, timers, settings, () -> AclResolver.KEPT_RULES_BYTES);
+    this(primary, clock, timers, settings, HeapShare.PRIMARY_TOKENS::bytes);
   }
 
   /// @param limitBytes maximum memory of the rules; beyond it, the least recently used tokens are

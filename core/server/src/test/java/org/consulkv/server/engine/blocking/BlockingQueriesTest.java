@@ -13,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.blocking.TestQueries.Get;
 import org.consulkv.server.engine.blocking.TestQueries.ListUnder;
@@ -198,7 +199,9 @@ class BlockingQueriesTest {
   @Test
   void refusesTooManyWaiters() {
     node.put("a", "1");
-    var few = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 2);
+    var few =
+        new BlockingQueries(
+            node.store::snapshot, new VirtualTime(), Runnable::run, 2, new Account(64 << 20));
     few.ask(Get.of("a"), 1000, asker);
     few.ask(Get.of("b"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("a"), 1000, asker)).isInstanceOf(ApiException.class);
@@ -211,7 +214,8 @@ class BlockingQueriesTest {
   void refusesTooMuchMemoryForLongQueries() {
     node.put("a", "1");
     var few =
-        new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 100, 100_000);
+        new BlockingQueries(
+            node.store::snapshot, new VirtualTime(), Runnable::run, 100, new Account(100_000));
     ParkedQuery first = few.ask(Get.of("a"), 60_000, 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -300,7 +304,9 @@ class BlockingQueriesTest {
   @Test
   void answersTheOthersWhenTheEventLoopOfOneWaiterHasEnded() {
     node.put("a", "1");
-    var own = new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 10);
+    var own =
+        new BlockingQueries(
+            node.store::snapshot, new VirtualTime(), Runnable::run, 10, new Account(64 << 20));
     var orphan =
         new RecordingWaiter<Optional<KvEntry>>(_ -> {
           throw new RejectedExecutionException();
@@ -335,7 +341,8 @@ class BlockingQueriesTest {
   @Test
   void releasesTheMemoryOfALongQueryThatWasRefused() {
     var few =
-        new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 1, 100_000);
+        new BlockingQueries(
+            node.store::snapshot, new VirtualTime(), Runnable::run, 1, new Account(100_000));
     ParkedQuery first = few.ask(Get.of("a"), 1000, asker);
     assertThatThrownBy(() -> few.ask(Get.of("b"), 60_000, 1000, asker))
         .isInstanceOf(ApiException.class);
@@ -349,7 +356,8 @@ class BlockingQueriesTest {
   @Test
   void countsTheWatchesOfAQueryAsItsMemory() {
     var few =
-        new BlockingQueries(node.store::snapshot, new VirtualTime(), Runnable::run, 10, 20_000);
+        new BlockingQueries(
+            node.store::snapshot, new VirtualTime(), Runnable::run, 10, new Account(20_000));
     BlockingQuery<Optional<KvEntry>> many =
         (snapshot, watches) -> {
           for (int i = 0; i < 1000; i++) {

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -28,7 +29,8 @@ class QueryEvaluatorTest {
   private final ManualEventLoop loop = new ManualEventLoop();
   private final ManualEventLoop otherThread = new ManualEventLoop();
   private final BlockingQueries queries =
-      new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100);
+      new BlockingQueries(
+          store::snapshot, new VirtualTime(), otherThread, 100, new Account(64 << 20));
   private final RecordingWaiter<Long> waiter = new RecordingWaiter<>(loop);
 
   /// Visits so many rows, and returns the index of the state.
@@ -124,7 +126,7 @@ class QueryEvaluatorTest {
 
   @Test
   void refusesTheLongQueriesOfAFloodButEvaluatesThatOfAnotherCallerNext() {
-    var evaluator = new QueryEvaluator(otherThread, 100_000);
+    var evaluator = new QueryEvaluator(otherThread, new Account(100_000));
     var order = new AtomicInteger();
     var flood =
         IntStream.range(0, 100)
@@ -166,7 +168,8 @@ class QueryEvaluatorTest {
 
   @Test
   void failsALongQueryThatExpiresWhileTooManyOthersWait() {
-    var few = new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100, 1);
+    var few =
+        new BlockingQueries(store::snapshot, new VirtualTime(), otherThread, 100, new Account(1));
     ParkedQuery parked = few.ask(new Visiting(100_000), 1, waiter);
     otherThread.run();
     for (int i = 0; i < 5; i++) {

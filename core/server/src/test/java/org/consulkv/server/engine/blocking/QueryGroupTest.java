@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -27,7 +28,8 @@ class QueryGroupTest {
   private final Store store = new Store();
   private final VirtualTime time = new VirtualTime();
   private final ManualEventLoop loop = new ManualEventLoop();
-  private final BlockingQueries queries = new BlockingQueries(store::snapshot, time, loop, 10_000);
+  private final BlockingQueries queries =
+      new BlockingQueries(store::snapshot, time, loop, 10_000, new Account(64 << 20));
   private final BlockingQuery<Long> large = visiting(4_999); // and the key
   private int evaluations;
 
@@ -151,7 +153,7 @@ class QueryGroupTest {
 
   @Test
   void countsTheWatchesOfAGroupThatBeginsWithAPause() {
-    var limited = new BlockingQueries(store::snapshot, time, loop, 10_000, 60_000);
+    var limited = new BlockingQueries(store::snapshot, time, loop, 10_000, new Account(80_000));
     long index = write();
     BlockingQuery<Long> first = watching(1_000);
     BlockingQuery<Long> second = watching(1_000);

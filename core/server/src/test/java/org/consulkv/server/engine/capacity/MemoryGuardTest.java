@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Command;
@@ -27,7 +28,10 @@ class MemoryGuardTest {
   private final FakeHeap heap = new FakeHeap(1000 * MIB, 100 * MIB);
   private long rows;
   private final MemoryGuard guard =
-      new MemoryGuard("node1", new StoreCapacity(heap, () -> rows, () -> true, new VirtualTime()));
+      new MemoryGuard(
+          "node1",
+          new StoreCapacity(
+              heap, new MemoryPlan(heap.maxBytes()), () -> rows, () -> true, new VirtualTime()));
 
   MemoryGuardTest() {
     heap.rowBytes = () -> rows;

@@ -14,7 +14,7 @@ import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 class PinnedRowsTest {
-  private final OutputBudget budget = new OutputBudget(10_000, new VirtualTime());
+  private final OutputBudget budget = new OutputBudget(10_000, () -> 20_000, new VirtualTime());
   private final List<Runnable> background = new ArrayList<>();
   private final Store store = new Store(10, 1 << 20, background::add);
   private long flags;

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,8 @@ class StoreCapacityTest {
   private final FakeHeap heap = new FakeHeap(1000 * MIB, 50 * MIB);
   private long rows;
   private boolean alone = true;
-  private final StoreCapacity capacity = new StoreCapacity(heap, () -> rows, () -> alone, time);
+  private final StoreCapacity capacity =
+      new StoreCapacity(heap, new MemoryPlan(heap.maxBytes()), () -> rows, () -> alone, time);
 
   @BeforeEach
   void fillTheHeapWithTheRows() {

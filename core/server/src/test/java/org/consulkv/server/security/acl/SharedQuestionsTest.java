@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.Waiter;
@@ -46,7 +47,8 @@ class SharedQuestionsTest {
     server.node.put("app/a", "1");
     server.node.put("secret", "1");
     BlockingQueries blocking =
-        new BlockingQueries(server::state, new VirtualTime(), Runnable::run, 100);
+        new BlockingQueries(
+            server::state, new VirtualTime(), Runnable::run, 100, new Account(64 << 20));
     for (int i = 0; i < 10; i++) {
       Token token = server.token("p" + i, "key_prefix \"app/\" { policy = \"read\" }");
       Authorizer authorizer = server.resolver.resolve(server.state(), token.secret()).authorizer();
