@@ -39,7 +39,7 @@ export function operatorTests() {
     await submit(page, "Set limit");
     await until("a refusal", async () => (await read()) === 429);
     await follow(page, "bulky/");
-    await see(row(page, "bulky/a/"), /2\s*5(\.\d)? kB/);
+    await see(row(page, "bulky/a/"), "5.02 kB");
     await press(page, "Remove the limit of greedy");
     await submit(page, "Remove");
     await see(page, "No token has a limit");
