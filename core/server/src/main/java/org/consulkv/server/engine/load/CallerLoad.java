@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.consulkv.limits.turns.CallerId;
@@ -181,11 +179,18 @@ public final class CallerLoad {
         least = weight;
       }
     }
-    if (least > 0 && ThreadLocalRandom.current().nextLong(least + 1) != 0) {
+    if (least > 0 && Math.floorMod(draw(), least + 1) != 0) {
       return total;
     }
     var admitted = new Counters(caller, total, Math.max(least, 0));
     return slots.compareAndSet(lightestSlot, lightest, admitted) ? admitted : total;
+  }
+
+  /// A pseudo-random number from the count of all requests, so that threads share no generator.
+  private long draw() {
+    long mixed = (total.sum(READS) + total.sum(WRITES)) * 0x9e3779b97f4a7c15L;
+    mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+    return mixed ^ (mixed >>> 27);
   }
 
   /// Forgets the oldest interval. Call it every [#INTERVAL].
@@ -204,7 +209,12 @@ public final class CallerLoad {
     for (Counters counters : tracked()) {
       long[] recent = counters.recent();
       Arrays.setAll(rest, measure -> Math.max(0, rest[measure] - recent[measure]));
-      String kind = counters.caller.kind().name().toLowerCase(Locale.ROOT);
+      String kind =
+          switch (counters.caller.kind()) {
+            case ADDRESS -> "address";
+            case TOKEN -> CallerRates.TOKEN;
+            case SYSTEM -> "system";
+          };
       all.add(rates(kind, counters.caller.name(), recent, seconds));
     }
     all.add(rates(CallerRates.OTHER, "", rest, seconds));

@@ -43,7 +43,6 @@ class CallerLoadTest {
     assertThat(load.rates()).containsExactly(new CallerRates("token", "app", "", 0, 0, 0, 0, 0, 1));
   }
 
-  /// Admission is random. The bounds fail with a probability below one in a billion.
   @Test
   void findsAHeavyCallerThatStartsDuringAFloodOfAddresses() {
     for (int address = 0; address < 100_000; address++) {
