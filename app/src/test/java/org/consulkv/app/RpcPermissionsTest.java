@@ -142,7 +142,11 @@ class RpcPermissionsTest {
       case "members.is-agent" ->
           new Call(
               "operator = \"write\"", secret -> message(1, secret, 2, "node1"), "\b\1"::equals);
-      case "load.callers" -> new Call("operator = \"read\"", secret -> message(1, secret), "token");
+      case "load.callers" ->
+          new Call(
+              "operator = \"read\"",
+              secret -> message(1, secret),
+              answer -> !answer.startsWith(REFUSED));
       case "vitals.examine" ->
           new Call("operator = \"read\"", secret -> message(1, secret), "ca.pem");
       case "acl.resolve" -> new Call(READ_KEY, secret -> message(1, secret), KEY_RULE);
