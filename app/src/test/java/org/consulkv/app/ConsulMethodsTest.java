@@ -16,7 +16,7 @@ import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.consulrpc.wire.WireEncoder;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.Server;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -231,14 +231,14 @@ class ConsulMethodsTest {
     Bytes request =
         ConsulCaller.encode(
             "KVS.Get", "{'Token':'root','Key':'dw==','MinQueryIndex':" + index + "}");
-    OperationExecutor operations = server.agent.server().orElseThrow().operations();
-    int before = operations.waiting();
+    Server own = server.agent.server().orElseThrow();
+    int before = own.waitingQueries();
     CompletableFuture<Bytes> kept = caller.start("KVS.Get", request);
     CompletableFuture<Bytes> cancelled = caller.start("KVS.Get", request);
-    Await.until(() -> operations.waiting() == before + 2);
+    Await.until(() -> own.waitingQueries() == before + 2);
 
     cancelled.cancel(false);
-    Await.until(() -> operations.waiting() == before + 1);
+    Await.until(() -> own.waitingQueries() == before + 1);
     server.put("/v1/kv/w", "x".repeat(100_000));
 
     assertThat(WireDecoder.decode(Shape.Scalar.ANY, kept.join()).at("/Entries/0/Value").asText())

@@ -31,7 +31,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -284,7 +284,11 @@ class RpcPermissionsTest {
     CompletableFuture<Bytes> waiting =
         secured.agent.agent.rpc().handler(method).orElseThrow().answer(request);
     assertThat(waiting).isNotDone();
-    secured.server.operations().run(Caller.SYSTEM, new TokenWrites.Delete(token.accessor())).join();
+    secured
+        .server
+        .gateway()
+        .execute(Envelope.ofSystem(), new TokenWrites.Delete(token.accessor()))
+        .join();
     secured.register(port);
     assertThatThrownBy(waiting::get).hasCauseInstanceOf(RpcException.class);
   }

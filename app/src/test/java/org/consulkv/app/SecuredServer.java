@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.security.acl.PolicyOperations;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
@@ -71,9 +71,9 @@ final class SecuredServer implements AutoCloseable {
   Token token(String rules) {
     Policy policy =
         server
-            .operations()
-            .run(
-                Caller.SYSTEM,
+            .gateway()
+            .execute(
+                Envelope.ofSystem(),
                 new PolicyOperations.Create(
                     new PolicyOperations.NewPolicy(
                         "", "p" + UUID.randomUUID(), "", rules, List.of())))

@@ -42,8 +42,7 @@ final class CatchUpGate {
   }
 
   private boolean diverts() {
-    return server.operations().divertsAgents()
-        || (sick && !opened && !server.operations().prefersLeader());
+    return server.reads().divertsAgents() || (sick && !opened && !server.reads().prefersLeader());
   }
 
   /// Checks again until the gate is open: the leader may be lost before this server has caught up.
@@ -54,7 +53,7 @@ final class CatchUpGate {
         timers.after(
             pause,
             () -> {
-              boolean leaderless = !server.operations().contact().knownLeader();
+              boolean leaderless = !server.reads().contact().knownLeader();
               if (leaderless && confirmed) {
                 open();
               } else if (!opened) {
@@ -71,7 +70,7 @@ final class CatchUpGate {
   /// One attempt takes up to `rpc_hold_timeout` while there is no leader.
   private void awaitBarrier(int retries) {
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(() -> server.operations().catchUp()),
+        AsyncErrors.attempt(() -> server.reads().catchUp()),
         (_, failure) -> {
           if (failure == null || retries == 0) {
             open();

@@ -28,7 +28,6 @@ import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.StartRollback;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.load.ClusterLoad;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.metrics.CounterMetric;
@@ -98,8 +97,7 @@ record ClusterNode(
       StartRollback rollback) {
     ReloadableConfig reloadable = new ReloadableConfig(config);
     AgentTokens tokens = AgentTokens.of(config);
-    var limiter =
-        new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
+
     ClusterNode node =
         config.role().server()
             ? server(
@@ -108,8 +106,7 @@ record ClusterNode(
                 metrics,
                 cluster,
                 ServerNode.start(
-                    config, reloadable, dependencies, metrics, cluster, fatal, limiter, rollback),
-                limiter,
+                    config, reloadable, dependencies, metrics, cluster, fatal, rollback),
                 reloadable,
                 tokens)
             : client(config, dependencies, network, metrics, cluster, reloadable, tokens, rollback);
@@ -123,7 +120,6 @@ record ClusterNode(
       Metrics metrics,
       ClusterMembership cluster,
       ServerNode node,
-      RequestLimiter limiter,
       ReloadableConfig reloadable,
       AgentTokens tokens) {
     Server server = node.server();
@@ -146,12 +142,12 @@ record ClusterNode(
         new ServerCatalogClient(
             server, router, node.rpcMethods().audit(), tokens::agent, fences, keyChecks.writer());
     server.tokens().connect(RemoteTokens.forSickServer(router));
-    new CatalogRpcHandler(server, catalog, limiter).addTo(node.rpcMethods());
-    keyChecks.addTo(node.rpcMethods(), limiter);
+    new CatalogRpcHandler(server, catalog).addTo(node.rpcMethods());
+    keyChecks.addTo(node.rpcMethods());
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
-    new RemoteQueryHandler(server.calls(), server.capabilities().queries())
+    new RemoteQueryHandler(server.gateway(), server.capabilities().queries())
         .addTo(node.rpcMethods());
     ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(

@@ -12,6 +12,7 @@ import org.consulkv.node.cluster.MemberCalls.AgentFound;
 import org.consulkv.node.cluster.MemberCalls.AgentQuery;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -19,7 +20,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.membership.IsAgent;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
 
 /// Declares a failed member to have left. An agent does not know the members that failed before it
@@ -54,8 +55,8 @@ final class ForceLeave {
 
   private static CompletableFuture<Boolean> isAgent(Server server, String node, String token) {
     return server
-        .calls()
-        .read(token, Consistency.STALE, new IsAgent(node), Runnable::run)
+        .gateway()
+        .read(CallWorkers.envelope(token), new IsAgent(node), QueryOptions.STALE)
         .thenApply(Indexed::value);
   }
 

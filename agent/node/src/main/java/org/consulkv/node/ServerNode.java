@@ -26,6 +26,7 @@ import org.consulkv.node.lifecycle.LostStateCheck;
 import org.consulkv.node.lifecycle.ServerMetadataFile;
 import org.consulkv.node.lifecycle.ServerPort;
 import org.consulkv.node.lifecycle.StartRollback;
+import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
@@ -45,9 +46,9 @@ import org.consulkv.rpc.RpcServer;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.ServerReport;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerLimits;
@@ -118,7 +119,6 @@ final class ServerNode implements AutoCloseable {
       Metrics metrics,
       ClusterMembership cluster,
       Consumer<? super Throwable> fatal,
-      RequestLimit limit,
       StartRollback rollback) {
     String bind = config.addresses().bind();
     int number = config.ports().server();
@@ -174,6 +174,8 @@ final class ServerNode implements AutoCloseable {
     ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
     LanMembers pool =
         new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
+    var limit =
+        new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc, limit);
     rollback.add(server::close);
     ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
@@ -262,8 +264,8 @@ final class ServerNode implements AutoCloseable {
   private static void create(Server server, ConfigEntry entry) {
     var _ =
         server
-            .operations()
-            .run(Caller.SYSTEM, new ConfigOperations.Bootstrap(entry))
+            .gateway()
+            .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(entry))
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.atWarn()

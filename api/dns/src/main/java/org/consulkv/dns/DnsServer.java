@@ -55,7 +55,7 @@ public final class DnsServer implements AutoCloseable {
             () ->
                 agent
                     .server()
-                    .map(server -> server.operations().contact().last())
+                    .map(server -> server.replica().contact().last())
                     .orElse(Duration.ZERO),
             clock.nanos());
     return new DnsServer(DnsListener.start(source, addresses, randomSource, clock, metrics));
@@ -68,17 +68,14 @@ public final class DnsServer implements AutoCloseable {
     BiFunction<String, String, QueryExecutor> queries =
         (node, token) ->
             new PreparedQueryExecutor(
-                server.operations(), server.capabilities().queries(), node, () -> token);
+                server.gateway(), server.capabilities().queries(), node, () -> token);
     new ForwardedQuestionHandler(server, queries, serial, servers, clock).addTo(agent.rpc());
     Supplier<String> token = agent.tokens()::dns;
     return new AnswerSource.Local(
         agent::config,
         server,
         new PreparedQueryExecutor(
-            server.operations(),
-            server.capabilities().queries(),
-            agent.config().node().name(),
-            token),
+            server.gateway(), server.capabilities().queries(), agent.config().node().name(), token),
         token,
         serial,
         Optional.of(servers),

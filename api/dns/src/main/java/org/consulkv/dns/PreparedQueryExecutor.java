@@ -8,16 +8,18 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.operation.OperationExecutor;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 
 /// Executes the prepared queries of this server.
 ///
@@ -25,17 +27,14 @@ import org.consulkv.server.engine.permission.Caller;
 /// @param token returns the secret of that agent's token for DNS, for queries without one of their
 ///   own
 record PreparedQueryExecutor(
-    OperationExecutor operations, PreparedQueries queries, String node, Supplier<String> token)
+    Gateway gateway, PreparedQueries queries, String node, Supplier<String> token)
     implements QueryExecutor {
-  /// The operations resolve the token themselves, because a query may have its own.
-  private static final Caller ANYBODY = Caller.unauthenticated(AuditTrail.NONE);
 
   @Override
-  public Optional<Result> run(String nameOrId, InetAddress asker) {
+  public Optional<Result> run(CatalogReader catalog, String nameOrId, InetAddress asker) {
     try {
-      return operations
-          .read(ANYBODY, new QueryOperations.ExecuteLocally(queries, nameOrId, options(asker)))
-          .value()
+      return catalog
+          .read(new QueryOperations.ExecuteLocally(queries, nameOrId, options(asker)))
           .map(PreparedQueryExecutor::result);
     } catch (ApiException _) {
       // The id of a template, which cannot be executed without a name, or a token that is gone.
@@ -49,14 +48,17 @@ record PreparedQueryExecutor(
 
   @Override
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
-    try {
-      return operations
-          .run(ANYBODY, new QueryOperations.Execute(queries, nameOrId, options(asker)))
-          .<QueryExecutor>thenApply(found -> (_, _) -> found.map(PreparedQueryExecutor::result))
-          .exceptionallyCompose(PreparedQueryExecutor::failed);
-    } catch (ApiException e) {
-      return failed(e);
-    }
+    // The operation resolves the token itself, because a query may have its own.
+    Envelope anybody =
+        Envelope.of("", CallerId.ofAddress(AddressFormat.ip(asker)), Runnable::run)
+            .ignoringToken(true);
+    return gateway
+        .execute(
+            anybody,
+            new QueryOperations.Execute(queries, nameOrId, options(asker)),
+            QueryOptions.STALE)
+        .<QueryExecutor>thenApply(found -> (_, _, _) -> found.map(PreparedQueryExecutor::result))
+        .exceptionallyCompose(PreparedQueryExecutor::failed);
   }
 
   /// A query that can never be executed under this name and with this token counts as missing.

@@ -18,6 +18,8 @@ import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
@@ -218,10 +220,13 @@ public final class TestCatalog {
       Question question =
           new Question(Name.fromString(name, Name.root), type, InetAddress.getByName("10.0.0.9"));
       return server
-          .operations()
+          .gateway()
           .read(
-              Caller.of(() -> ResolvedToken.of(caller), AuditTrail.NONE),
-              new Lookup(Zone.of(config), queries, SERIAL).of(question))
+              Envelope.of(
+                  Caller.of(() -> ResolvedToken.of(caller), AuditTrail.NONE), Runnable::run),
+              new Lookup(Zone.of(config), queries, SERIAL).of(question),
+              QueryOptions.STALE)
+          .join()
           .value();
     } catch (TextParseException | UnknownHostException e) {
       throw new AssertionError(e);

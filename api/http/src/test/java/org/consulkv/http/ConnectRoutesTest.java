@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.configentry.ConfigCommand;
@@ -138,7 +138,7 @@ class ConnectRoutesTest {
           {"Name":"b","Permissions":[{"Action":"allow","HTTP":{"Header":[{"Name":"x"}]}}]}]}
         """;
     var entry = ConfigEntry.of("service-intentions", "old", ConfigJson.read(json.getBytes(UTF_8)));
-    api.server.operations().run(Caller.SYSTEM, new ConfigOperations.Bootstrap(entry)).join();
+    api.server.gateway().execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(entry)).join();
     call("DELETE", exact("a", "old"), "");
     assertThat(call("GET", "/v1/config/service-intentions/old", "").path("Sources")).hasSize(1);
   }

@@ -9,7 +9,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.keyvalue.kv.KeyHealthSummary;
 import org.consulkv.state.kv.Key;
 import org.junit.jupiter.api.AfterEach;
@@ -150,7 +151,8 @@ class KeyHealthReadsTest {
   @Test
   void theSummaryExaminesOnlyOnePageOfKeys() {
     var read = new KeyHealthSummary(Key.of(""), false, 2);
-    KeyHealthSummary.Page page = api.server.operations().read(Caller.SYSTEM, read).value();
+    KeyHealthSummary.Page page =
+        api.server.gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE).join().value();
     assertThat(List.of(page.critical(), page.warning(), page.passing())).containsExactly(0, 1, 1);
     assertThat(page.next()).isEqualTo("702f62");
   }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.keyvalue.kv.KvWrites;
@@ -50,7 +50,7 @@ class KvExtensionsTest {
 
   @BeforeEach
   void reset() {
-    api.server.operations().run(Caller.SYSTEM, new KvWrites.Delete(Key.of(""), true)).join();
+    api.server.gateway().execute(Envelope.ofSystem(), new KvWrites.Delete(Key.of(""), true)).join();
     configure(HistoryRetention.OFF);
     configure(new HistoryRetention(Duration.ofHours(1), 100, 1 << 20));
   }
@@ -66,9 +66,9 @@ class KvExtensionsTest {
 
   private void set(String key, String value) {
     api.server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new KvWrites.Put(
                 api.server.capabilities().lockDelays(),
                 new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)))
@@ -132,8 +132,8 @@ class KvExtensionsTest {
           String key = anyKey.get();
           deleted.add(key);
           api.server
-              .operations()
-              .run(Caller.SYSTEM, new KvWrites.Delete(Key.of(key), false))
+              .gateway()
+              .execute(Envelope.ofSystem(), new KvWrites.Delete(Key.of(key), false))
               .join();
         };
     for (String list : List.of("/v1/kv/p/?recurse", "/v1/kv/p/?keys&separator=/")) {
@@ -215,7 +215,7 @@ class KvExtensionsTest {
   void hidesDeletedKeysThatTheCallerMayNotRead() {
     List.of("p/a/b", "p/b", "p/c").forEach(key -> set(key, "v"));
     String past = "/v1/kv/p/?at=" + api.index();
-    api.server.operations().run(Caller.SYSTEM, new KvWrites.Delete(Key.of(""), true)).join();
+    api.server.gateway().execute(Envelope.ofSystem(), new KvWrites.Delete(Key.of(""), true)).join();
     assertThat(keys(get(past + "&keys"))).hasSize(3);
     for (String list : List.of("&keys", "&recurse", "&recurse&depth=1", "&keys&filter=Value==v")) {
       assertThat(pages(past + list, 1, () -> {})).as(list).containsExactly("p/c");

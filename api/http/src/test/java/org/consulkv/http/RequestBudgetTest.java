@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.security.acl.PolicyOperations;
 import org.consulkv.state.acl.Token;
@@ -63,9 +63,9 @@ class RequestBudgetTest {
   private static void grantToAnonymous(RunningApi to, String access) {
     String rules = "key_prefix \"\" { policy = \"" + access + "\" }";
     to.server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new PolicyOperations.Create(
                 new PolicyOperations.NewPolicy("", access, "", rules, List.of())))
         .join();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.security.acl.PolicyOperations;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryRetention;
@@ -55,9 +55,9 @@ class ResumedStreamTest {
 
   private String policy(String name, String rules) {
     return api.server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new PolicyOperations.Create(
                 new PolicyOperations.NewPolicy("", name, "", rules, List.of())))
         .join()
@@ -137,9 +137,9 @@ class ResumedStreamTest {
     Await.until(() -> api.parked() == 1);
 
     api.server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new PolicyOperations.Create(
                 new PolicyOperations.NewPolicy("", "other", "", "", List.of())))
         .join();

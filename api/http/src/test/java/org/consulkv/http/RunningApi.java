@@ -28,7 +28,7 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.security.acl.NewGrants;
@@ -179,9 +179,9 @@ final class RunningApi implements AutoCloseable {
   String token(String rules) {
     String name = "policy" + index();
     server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new PolicyOperations.Create(
                 new PolicyOperations.NewPolicy("", name, "", rules, List.of())))
         .join();
@@ -195,9 +195,9 @@ final class RunningApi implements AutoCloseable {
     NewGrants grants =
         new NewGrants(List.of(new Link("", policy)), List.of(), List.of(), List.of());
     return server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new TokenWrites.Create(
                 new NewToken("", "", "", List.of(), grants, false, "", "", ttl, null)))
         .join()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
@@ -27,9 +27,9 @@ class StreamPermissionsTest {
       ResolvedToken token =
           api.server.capabilities().aclResolver().resolve(api.store.snapshot(), secret);
       api.server
-          .operations()
-          .run(
-              Caller.SYSTEM,
+          .gateway()
+          .execute(
+              Envelope.ofSystem(),
               new TokenWrites.Delete(token.token().map(Token::accessor).orElseThrow()))
           .join();
       String line = client.line();

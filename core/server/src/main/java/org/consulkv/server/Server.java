@@ -34,7 +34,6 @@ import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.capacity.PinnedRows;
 import org.consulkv.server.engine.capacity.StoreCapacity;
-import org.consulkv.server.engine.gateway.CallExecutor;
 import org.consulkv.server.engine.gateway.CallerMeter;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.ServerTokens;
@@ -50,7 +49,6 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.operation.Engine;
-import org.consulkv.server.engine.operation.OperationExecutor;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
@@ -90,9 +88,9 @@ public final class Server implements AutoCloseable {
   private final PeriodicTask loadSampling;
   private final Clock clock;
   private final Capabilities capabilities;
-  private final OperationExecutor operations;
+
   private final ServerTokens tokens;
-  private final CallExecutor calls;
+
   private final Gateway gateway;
 
   private final ReplicaComparison replicas;
@@ -156,7 +154,7 @@ public final class Server implements AutoCloseable {
             randomSource,
             blockingQueries,
             timers);
-    operations = new OperationExecutor(reads, blockingQueries, engine);
+
     var coordinates = new CoordinateBatcher(writes.automatic(), timers);
     var transactions =
         new Transactions(
@@ -171,7 +169,7 @@ public final class Server implements AutoCloseable {
             context.observer());
     var aclResolver = new AclResolver(clock, config.acl(), context.observer());
     tokens = new ServerTokens(aclResolver, reads, log::leads);
-    calls = new CallExecutor(operations, tokens, timers);
+
     gateway =
         Gateway.ofServer(
             config.datacenter(),
@@ -259,7 +257,7 @@ public final class Server implements AutoCloseable {
         new KeyCheckMaintenance(writes, store::snapshot, clock, timers, context.observer());
     var kv =
         new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
-    serverProbes = new ServerProbes(writes, store::snapshot, timers);
+    serverProbes = new ServerProbes(writes, reads, store::snapshot, timers);
     duties =
         new LeaderDuties(timers)
             .add("state_upgrade", upgrade::start, () -> {})
@@ -354,11 +352,6 @@ public final class Server implements AutoCloseable {
   }
 
   /// The only way to the state for callers.
-  public OperationExecutor operations() {
-    return operations;
-  }
-
-  /// The only way to the state for callers.
   public Gateway gateway() {
     return gateway;
   }
@@ -391,11 +384,6 @@ public final class Server implements AutoCloseable {
         new CertificateAuthority(writes, store::snapshot, log::leads, clock, generation);
     trust.accept(() -> reads.hasValidState() ? authority.trustedRoot() : Optional.empty());
     return authority;
-  }
-
-  /// Runs operations for the token of a call between agents.
-  public CallExecutor calls() {
-    return calls;
   }
 
   public Capabilities capabilities() {

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Heap;
 import org.consulkv.ports.SystemHeap;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.peer.ClusterMembers;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.keyvalue.kv.KvWrites;
@@ -90,7 +90,7 @@ public final class TestServer {
 
   /// Runs an operation with all permissions.
   public <R> CompletableFuture<R> run(Action<R> action) {
-    return server.operations().run(Caller.SYSTEM, action);
+    return server.gateway().execute(Envelope.ofSystem(), action);
   }
 
   public CompletableFuture<Boolean> write(KvCommand.ValueWrite write) {

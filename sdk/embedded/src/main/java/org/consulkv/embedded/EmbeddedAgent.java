@@ -37,7 +37,8 @@ import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.SyncReads;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -158,8 +159,9 @@ public final class EmbeddedAgent implements AutoCloseable {
           }
           return server().leader().isPresent()
               && server()
-                  .operations()
-                  .read(Caller.SYSTEM, new SyncReads.View(name))
+                  .gateway()
+                  .read(Envelope.ofSystem(), new SyncReads.View(name), QueryOptions.STALE)
+                  .join()
                   .value()
                   .checks()
                   .stream()

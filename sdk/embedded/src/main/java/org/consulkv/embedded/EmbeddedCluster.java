@@ -22,8 +22,8 @@ import org.consulkv.server.Server;
 import org.consulkv.server.cluster.embedding.TestControls;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
-import org.consulkv.server.engine.permission.Caller;
 import org.jspecify.annotations.Nullable;
 
 /// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
@@ -133,7 +133,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private static <R extends @Nullable Object> R run(Server server, Action<R> action) {
-    return server.operations().run(Caller.SYSTEM, action).join();
+    return server.gateway().execute(Envelope.ofSystem(), action).join();
   }
 
   /// Moves the clock of all servers forward, and waits until what has expired is removed. This
@@ -247,11 +247,11 @@ public final class EmbeddedCluster implements AutoCloseable {
       Server leader = servers.get(number).server();
       List<EmbeddedAgent> connected = connectedTo(number);
       connected.forEach(EmbeddedAgent::awaitCatalogSync);
-      long index = leader.operations().index();
+      long index = leader.replica().index();
       if (index == previous || round == MAX_SETTLE_ROUNDS) {
         Polling.until(
             "followers to reach index " + index,
-            () -> connected.stream().allMatch(it -> it.server().operations().index() >= index));
+            () -> connected.stream().allMatch(it -> it.server().replica().index() >= index));
         return leader;
       }
       previous = index;

@@ -59,8 +59,7 @@ public final class ReplicationRpc implements PrimaryDatacenter {
     if (!settings.enabled()) {
       return;
     }
-    var source =
-        new ReplicationSource(settings, server.operations(), server.calls(), CallWorkers::execute);
+    var source = new ReplicationSource(settings, server.gateway(), CallWorkers::execute);
     methods
         .accepting(MAX_DIGEST_BYTES)
         .on(CHANGES.name(), request -> RpcErrors.translate(() -> answerChanges(source, request)));

@@ -19,11 +19,10 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnusableStateException;
-import org.consulkv.server.engine.gateway.CallExecutor;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
-import org.consulkv.server.engine.operation.OperationExecutor;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaOperations;
 import org.consulkv.server.mesh.ca.ServiceAuthority;
@@ -36,10 +35,8 @@ final class CaRpcHandler {
   static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
-  private static final Caller ANYBODY = Caller.unauthenticated(AuditTrail.NONE);
 
-  private final OperationExecutor operations;
-  private final CallExecutor calls;
+  private final Gateway gateway;
   private final ServiceAuthority authority;
   private final Router router;
 
@@ -48,15 +45,13 @@ final class CaRpcHandler {
 
   /// @param enabled `connect.enabled`
   CaRpcHandler(
-      OperationExecutor operations,
-      CallExecutor calls,
+      Gateway gateway,
       ServiceAuthority authority,
       Router router,
       boolean enabled,
       CallAudit audit) {
     this.audit = audit;
-    this.operations = operations;
-    this.calls = calls;
+    this.gateway = gateway;
     this.authority = authority;
     this.router = router;
 
@@ -76,12 +71,13 @@ final class CaRpcHandler {
           new ApiException(ErrorKind.REFUSED, ServiceIdentities.DISABLED));
     }
     CaRequest request = CaCalls.CA_REQUEST.decodeRequest(encoded);
+    RpcPeer peer = RpcPeer.current();
     CompletableFuture<Bytes> answer =
         method.equals(CaCalls.SIGN_INTERMEDIATE.name())
             ? audit.run(
-                new CallAudit.Call(method, "sign", RpcPeer.current(), request.token(), List::of),
-                trail -> answer(method, request, trail))
-            : answer(method, request, AuditTrail.NONE);
+                new CallAudit.Call(method, "sign", peer, request.token(), List::of),
+                trail -> answer(method, request, peer, trail))
+            : answer(method, request, peer, AuditTrail.NONE);
     return method.equals(CaCalls.ROOTS.name())
         ? answer
         : answer.exceptionally(CaRpcHandler::refusal);
@@ -95,14 +91,27 @@ final class CaRpcHandler {
     throw new CompletionException(cause);
   }
 
-  private CompletableFuture<Bytes> answer(String method, CaRequest request, AuditTrail trail) {
-    Supplier<CompletableFuture<Bytes>> work = () -> run(method, request, trail);
-    return operations
-        .barrier(Consistency.DEFAULT)
-        .thenCompose(_ ->
-            method.equals(CaCalls.ROOTS.name())
-                ? awaitChange(request.index())
-                : CompletableFuture.completedFuture(null))
+  private CompletableFuture<Bytes> answer(
+      String method, CaRequest request, RpcPeer peer, AuditTrail trail) {
+    boolean roots = method.equals(CaCalls.ROOTS.name());
+    Supplier<CompletableFuture<Bytes>> work =
+        () ->
+            run(
+                method,
+                request,
+                Envelope.of(request.token(), peer, MAY_BLOCK)
+                    .auditedBy(trail)
+                    .ignoringToken(roots));
+    // The first read also gives a signature the current roots and tokens.
+    Envelope anybody = Envelope.of("", peer, MAY_BLOCK).ignoringToken(true);
+    var stored = new CaOperations.Stored();
+    return gateway
+        .read(anybody, stored, QueryOptions.DEFAULT)
+        .thenCompose(now ->
+            roots && now.value().filter(ca -> ca.modifyIndex() == request.index()).isPresent()
+                ? gateway.read(
+                    anybody, stored, QueryOptions.STALE.blocking(request.index(), MAX_WAIT))
+                : CompletableFuture.completedFuture(now))
         .thenComposeAsync(
             _ ->
                 work.get()
@@ -136,28 +145,16 @@ final class CaRpcHandler {
             answer -> answer.map(CompletableFuture::completedFuture).orElseGet(here), MAY_BLOCK);
   }
 
-  private CompletableFuture<Bytes> run(String method, CaRequest request, AuditTrail trail) {
+  private CompletableFuture<Bytes> run(String method, CaRequest request, Envelope envelope) {
     if (method.equals(CaCalls.ROOTS.name())) {
-      return operations
-          .run(ANYBODY, new CaOperations.GetOrCreate(authority))
+      return gateway
+          .execute(envelope, new CaOperations.GetOrCreate(authority))
           .thenApply(CaCalls.ROOTS::encodeResponse);
     }
     Action<CaClient.Signed> sign =
         method.equals(CaCalls.SIGN_LEAF.name())
             ? new CaOperations.SignLeaf(authority, request.subject(), request.publicKey())
             : new CaOperations.SignIntermediate(authority, request.subject(), request.publicKey());
-    return calls.run(request.token(), trail, sign).thenApply(CaMessages::encode);
-  }
-
-  /// Completes when the authority no longer has this index, or after [#MAX_WAIT].
-  private CompletableFuture<Void> awaitChange(long index) {
-    var stored = new CaOperations.Stored();
-    return operations
-            .read(ANYBODY, stored)
-            .value()
-            .filter(ca -> ca.modifyIndex() == index)
-            .isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : calls.await(ANYBODY, stored, index, MAX_WAIT, MAY_BLOCK).thenApply(_ -> null);
+    return gateway.execute(envelope, sign).thenApply(CaMessages::encode);
   }
 }

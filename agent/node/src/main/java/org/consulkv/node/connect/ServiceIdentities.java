@@ -77,12 +77,7 @@ public final class ServiceIdentities implements AutoCloseable {
       }
       var handler =
           new CaRpcHandler(
-              server.get().operations(),
-              server.get().calls(),
-              authority,
-              router,
-              connect.enabled(),
-              methods.audit());
+              server.get().gateway(), authority, router, connect.enabled(), methods.audit());
       handler.addTo(methods);
       client =
           new CaRpcClient(
@@ -120,7 +115,7 @@ public final class ServiceIdentities implements AutoCloseable {
     Executor worker = Thread::startVirtualThread;
     if (node.isInPrimaryDatacenter()) {
       ConfigReplicationRpc.serve(
-          new ConfigReplicationSource(server.calls(), CallWorkers::execute), methods);
+          new ConfigReplicationSource(server.gateway(), CallWorkers::execute), methods);
       return Optional.empty();
     }
     var replicator =

@@ -25,8 +25,8 @@ import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Protection;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Replica;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition;
@@ -99,8 +99,10 @@ public final class DiagnosticsCollector implements Diagnostics {
             EXAMINE.name(),
             encoded -> {
               String token = EXAMINE.decodeRequest(encoded).token();
-              return RpcErrors.translate(
-                  () -> own.calls().asCaller(token, AuditTrail.NONE, this::answer));
+              return RpcErrors.translate(() ->
+                  own.gateway()
+                      .authenticate(CallWorkers.envelope(token))
+                      .thenCompose(this::answer));
             }));
   }
 

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.node.fence.FencedWriter;
 import org.consulkv.node.fence.LeaderFences;
@@ -13,7 +12,7 @@ import org.consulkv.node.fence.StaleFenceException;
 import org.consulkv.node.keycheck.KeyCheckCalls.AssignmentQuery;
 import org.consulkv.node.keycheck.KeyCheckCalls.ResultBatch;
 import org.consulkv.node.keycheck.KeyCheckCalls.ResultsStored;
-import org.consulkv.node.limit.RequestLimiter;
+import org.consulkv.node.router.CallForward;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -28,8 +27,8 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnusableStateException;
-import org.consulkv.server.engine.gateway.RequestLimit;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
@@ -78,12 +77,25 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
     return writer;
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
   private CompletableFuture<AssignmentPage> awaitHere(String owner, long digest, String from) {
-    var started = start(Caller.SYSTEM, new KeyCheckOperations.Assigned(owner, digest, from));
-    var page = started.thenCompose(query -> query).thenApply(Indexed::value);
-    var _ = started.thenAccept(query -> page.whenComplete((_, _) -> query.cancel(false)));
+    var query =
+        await(
+            Envelope.of(Caller.SYSTEM, CallWorkers::execute),
+            new AssignmentQuery(owner, digest, from, ""));
+    var page = query.thenApply(Indexed::value);
+    var _ = page.whenComplete((_, _) -> query.cancel(false));
     return page;
+  }
+
+  /// The barrier keeps a server that lags from starting removed checks, or stopping new ones.
+  private CompletableFuture<Indexed<AssignmentPage>> await(
+      Envelope envelope, AssignmentQuery query) {
+    return server
+        .gateway()
+        .read(
+            envelope,
+            new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from()),
+            QueryOptions.DEFAULT.blocking(server.replica().index(), MAX_WAIT));
   }
 
   @Override
@@ -131,14 +143,9 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
       return awaitHere(OwnCheck.SERVERS, digest, from);
     }
 
-    /// The barrier keeps the failures that a cut-off leader sees out of its log, from where a later
-    /// election could commit them.
     @Override
     public CompletableFuture<Void> report(List<CheckResult> results) {
-      return server
-          .operations()
-          .barrier(Consistency.CONSISTENT)
-          .thenComposeAsync(_ -> term.report(results), CallWorkers::execute);
+      return term.report(results);
     }
 
     @Override
@@ -147,36 +154,35 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
     }
   }
 
-  public void addTo(RpcMethods methods, RequestLimiter limiter) {
-    methods.on(
-        KeyCheckCalls.ASSIGNED.name(),
-        request -> assigned(KeyCheckCalls.ASSIGNED.decodeRequest(request)));
-    onReport(
+  public void addTo(RpcMethods methods) {
+    onAssigned(
         methods,
-        KeyCheckCalls.REPORT,
-        batch -> {
-          if (batch.renewFence()) { // Stores nothing, so it is neither limited nor audited.
-            return agentReport(RpcPeer.current(), batch, AuditTrail.NONE);
-          }
-          limiter.admit(
-              server.leads() ? RequestLimit.Kind.LEADER_WRITE : RequestLimit.Kind.WRITE,
-              KeyCheckCalls.REPORT.name(),
-              "agent");
-          return auditedReport(methods.audit(), batch);
+        KeyCheckCalls.ASSIGNED,
+        query -> {
+          RpcPeer peer = RpcPeer.current();
+          return CallWorkers.envelope(query.token())
+              .guardedBy(caller -> claims.requireClientAgent(peer, query.node(), caller.audit()));
         });
-    onReport(methods.openTo(CallerRole.SERVER), KeyCheckCalls.SERVER_REPORT, this::serverReport);
-    methods
-        .openTo(CallerRole.SERVER)
-        .on(KeyCheckCalls.SERVER_ASSIGNED.name(), this::serverAssigned);
+    onReport(methods, KeyCheckCalls.REPORT, batch -> agentReport(methods.audit(), batch));
+    RpcMethods forServers = methods.openTo(CallerRole.SERVER);
+    onAssigned(
+        forServers,
+        KeyCheckCalls.SERVER_ASSIGNED,
+        _ -> Envelope.of(Caller.SYSTEM, CallWorkers::execute));
+    onReport(forServers, KeyCheckCalls.SERVER_REPORT, this::serverReport);
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
-  private CompletableFuture<Bytes> serverAssigned(Bytes request) {
-    AssignmentQuery query = KeyCheckCalls.SERVER_ASSIGNED.decodeRequest(request);
-    var read = new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from());
-    return RpcErrors.translateWhenStarted(
-        start(Caller.SYSTEM, read),
-        page -> KeyCheckCalls.SERVER_ASSIGNED.encodeResponse(page.value()));
+  private void onAssigned(
+      RpcMethods methods,
+      CallMethod<AssignmentQuery, AssignmentPage> method,
+      Function<AssignmentQuery, Envelope> envelope) {
+    methods.on(
+        method.name(),
+        request -> {
+          AssignmentQuery query = method.decodeRequest(request);
+          return RpcErrors.translateBlocking(
+              await(envelope.apply(query), query), page -> method.encodeResponse(page.value()));
+        });
   }
 
   private static void onReport(
@@ -205,40 +211,22 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
         : CompletableFuture.failedFuture(failure);
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
-  private CompletableFuture<Bytes> assigned(AssignmentQuery query) {
-    var read = new KeyCheckOperations.Assigned(query.node(), query.digest(), query.from());
+  private CompletableFuture<Long> agentReport(CallAudit audit, ResultBatch batch) {
     RpcPeer peer = RpcPeer.current();
-    return RpcErrors.translateWhenStarted(
-        server
-            .calls()
-            .asCaller(
-                query.token(),
-                AuditTrail.NONE,
-                caller -> {
-                  claims.requireClientAgent(peer, query.node(), caller.audit());
-                  return start(caller, read);
-                }),
-        page -> KeyCheckCalls.ASSIGNED.encodeResponse(page.value()));
-  }
-
-  /// The barrier keeps a server that lags from starting removed checks, or stopping new ones.
-  @SuppressWarnings("FutureReturnValueIgnored") // Callers await the inner future.
-  private CompletableFuture<CompletableFuture<Indexed<AssignmentPage>>> start(
-      Caller caller, KeyCheckOperations.Assigned read) {
-    return server
-        .operations()
-        .barrier(Consistency.DEFAULT)
-        .thenApplyAsync(
-            _ -> {
-              long index = server.operations().index();
-              return server.calls().await(caller, read, index, MAX_WAIT, CallWorkers::execute);
-            },
-            CallWorkers.of(caller.id()));
-  }
-
-  private CompletableFuture<Long> auditedReport(CallAudit audit, ResultBatch batch) {
-    RpcPeer peer = RpcPeer.current();
+    Envelope arrival = CallWorkers.envelope("");
+    Function<AuditTrail, CompletableFuture<Long>> report =
+        trail -> {
+          claims.requireClientAgent(peer, batch.node(), trail);
+          return onLeader(
+              KeyCheckCalls.REPORT,
+              batch,
+              arrival,
+              CallWorkers.envelope(batch.token(), peer).auditedBy(trail));
+        };
+    if (batch.renewFence()) { // Stores nothing, so it is neither limited nor audited.
+      return report.apply(AuditTrail.NONE);
+    }
+    arrival.limitedAs(KeyCheckCalls.REPORT.name(), true);
     return audit.run(
         new CallAudit.Call(
             KeyCheckCalls.REPORT.name(),
@@ -246,22 +234,15 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
             peer,
             batch.token(),
             operation(batch)::resources),
-        trail -> agentReport(peer, batch, trail));
-  }
-
-  private CompletableFuture<Long> agentReport(RpcPeer peer, ResultBatch batch, AuditTrail trail) {
-    claims.requireClientAgent(peer, batch.node(), trail);
-    return onLeader(
-        KeyCheckCalls.REPORT,
-        batch,
-        () -> server.calls().run(batch.token(), trail, operation(batch)));
+        report);
   }
 
   private CompletableFuture<Long> serverReport(ResultBatch batch) {
     return onLeader(
         KeyCheckCalls.SERVER_REPORT,
         batch,
-        () -> server.operations().run(Caller.SYSTEM, operation(batch)));
+        Envelope.ofSystem(),
+        Envelope.of(Caller.SYSTEM, CallWorkers::execute));
   }
 
   private static Action<Void> operation(ResultBatch batch) {
@@ -276,13 +257,8 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
   private CompletableFuture<Long> onLeader(
       CallMethod<ResultBatch, ResultsStored> method,
       ResultBatch batch,
-      Supplier<CompletableFuture<Void>> report) {
-    if (router.leads()) {
-      return here(batch, report);
-    }
-    if (batch.onlyLeader()) {
-      return notLeader();
-    }
+      Envelope arrival,
+      Envelope caller) {
     var forwarded =
         new ResultBatch(
             batch.node(),
@@ -292,13 +268,13 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
             batch.fence(),
             batch.renewFence(),
             batch.formerNode());
-    return router
-        .toLeader(RemoteKeyCheckClient.call(router, method, forwarded))
-        .thenCompose(answer ->
-            answer.isPresent()
-                ? CompletableFuture.completedFuture(
-                    RemoteKeyCheckClient.fenceOf(batch, answer.get()))
-                : here(batch, report));
+    return CallForward.onLeader(
+        server.gateway(),
+        arrival,
+        router,
+        batch.onlyLeader() ? null : () -> RemoteKeyCheckClient.call(router, method, forwarded),
+        answer -> RemoteKeyCheckClient.fenceOf(batch, answer),
+        () -> here(batch, () -> server.gateway().execute(caller, operation(batch))));
   }
 
   private CompletableFuture<Long> here(

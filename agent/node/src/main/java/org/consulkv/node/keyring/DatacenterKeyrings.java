@@ -13,6 +13,7 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -65,9 +66,11 @@ public final class DatacenterKeyrings implements KeyringOperations {
                       call,
                       trail ->
                           server
-                              .calls()
-                              .asCaller(
-                                  request.token(), trail, caller -> answer(caller, request))));
+                              .gateway()
+                              .authenticate(
+                                  CallWorkers.envelope(request.token(), call.peer())
+                                      .auditedBy(trail))
+                              .thenCompose(caller -> answer(caller, request))));
         });
   }
 

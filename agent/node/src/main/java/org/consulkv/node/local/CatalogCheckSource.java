@@ -14,9 +14,12 @@ import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.AliasTarget;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.Check;
 
@@ -50,7 +53,13 @@ public interface CatalogCheckSource {
       var read = new AliasTarget(target.node(), target.serviceId());
       return CatalogAliasWatch.start(
           index -> {
-            var query = server.calls().await(token.get(), read, index, MAX_WAIT, watchers);
+            var query =
+                server
+                    .gateway()
+                    .read(
+                        Envelope.of(token.get(), RpcPeer.SELF, watchers),
+                        read,
+                        QueryOptions.STALE.blocking(index, MAX_WAIT));
             var local =
                 query.thenApply(
                     found -> found.map(checks -> checks.map(CatalogCheckSource::aliased)));

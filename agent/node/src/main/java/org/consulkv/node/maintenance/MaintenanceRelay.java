@@ -13,6 +13,7 @@ import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.maintenance.MaintenanceCalls.Redemption;
 import org.consulkv.node.maintenance.MaintenanceCalls.TicketContent;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -185,8 +186,10 @@ public final class MaintenanceRelay implements Maintenance.Agents {
     }
     return server
         .orElseThrow()
-        .calls()
-        .run(call.token(), new Maintenance.Redeem(call.node(), () -> tickets.redeem(call)))
+        .gateway()
+        .execute(
+            CallWorkers.envelope(call.token()),
+            new Maintenance.Redeem(call.node(), () -> tickets.redeem(call)))
         .thenApply(TicketContent::new);
   }
 

@@ -11,8 +11,8 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.QueryOperations;
-import org.consulkv.server.engine.gateway.CallExecutor;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 
 /// Executes prepared queries of other datacenters on this server, with its current state.
 ///
@@ -20,11 +20,11 @@ import org.consulkv.server.engine.log.Consistency;
 public final class RemoteQueryHandler {
   private static final int MAX_REQUEST_BYTES = 32 << 10;
 
-  private final CallExecutor calls;
+  private final Gateway gateway;
   private final PreparedQueries queries;
 
-  public RemoteQueryHandler(CallExecutor calls, PreparedQueries queries) {
-    this.calls = calls;
+  public RemoteQueryHandler(Gateway gateway, PreparedQueries queries) {
+    this.gateway = gateway;
     this.queries = queries;
   }
 
@@ -37,12 +37,11 @@ public final class RemoteQueryHandler {
   private CompletableFuture<Bytes> answer(Bytes request) {
     RemoteQuery call = QueryCalls.EXECUTE.decodeRequest(request);
     var options = new ExecuteOptions(call.limit(), call.connect(), "", "", "", call.token());
-    return calls
+    return gateway
         .read(
-            PreparedQueries.token(call.query(), options),
-            Consistency.STALE,
+            CallWorkers.envelope(PreparedQueries.token(call.query(), options)),
             new QueryOperations.ExecuteRemote(queries, call.query(), options),
-            CallWorkers.of(RpcPeer.current()))
+            QueryOptions.STALE)
         .thenApplyAsync(
             found -> QueryCalls.EXECUTE.encodeResponse(new Instances(found.value())),
             CallWorkers.of(RpcPeer.current()));

@@ -5,6 +5,7 @@ import org.consulkv.limits.turns.CallerId;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.gateway.Envelope;
 
 /// Runs the parts of calls whose time grows with the state or the request. They use at most half of
 /// the processors, and neither a network thread nor a thread of the log. Tasks must not block.
@@ -31,5 +32,15 @@ public final class CallWorkers {
   /// Runs work that is not that of one caller, such as the wake-up of equal blocking queries.
   public static void execute(Runnable task) {
     SHARED.execute(task);
+  }
+
+  /// The envelope of the call that this thread handles.
+  public static Envelope envelope(String secret) {
+    return envelope(secret, RpcPeer.current());
+  }
+
+  /// The envelope of a call, which continues on these threads after a wait.
+  public static Envelope envelope(String secret, RpcPeer peer) {
+    return Envelope.of(secret, peer, of(peer));
   }
 }

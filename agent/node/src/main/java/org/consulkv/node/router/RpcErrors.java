@@ -1,7 +1,6 @@
 package org.consulkv.node.router;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
@@ -25,26 +24,15 @@ public final class RpcErrors {
 
   /// Like [#translate], for the result of a blocking query. The call does not count as running
   /// while the query waits, and cancelling it ends the wait.
-  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited.
+
   public static <T> RunningCall translateBlocking(
       CompletableFuture<T> query, Function<T, Bytes> encode) {
-    return translateWhenStarted(CompletableFuture.completedFuture(query), encode);
-  }
-
-  /// Like [#translateBlocking], for a query that starts after other work.
-  public static <T> RunningCall translateWhenStarted(
-      CompletableFuture<CompletableFuture<T>> started, Function<T, Bytes> encode) {
     var result = new RunningCall();
-    Executor workers = CallWorkers.of(RpcPeer.current());
-    return translated(
-        started.thenCompose(query -> {
-          if (!query.isDone()) {
-            var _ = result.whenComplete((_, _) -> query.cancel(false));
-            result.beginWait();
-          }
-          return query.thenApplyAsync(encode, workers);
-        }),
-        result);
+    if (!query.isDone()) {
+      var _ = result.whenComplete((_, _) -> query.cancel(false));
+      result.beginWait();
+    }
+    return translated(query.thenApplyAsync(encode, CallWorkers.of(RpcPeer.current())), result);
   }
 
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {

@@ -8,10 +8,10 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.security.acl.NewGrants;
 import org.consulkv.server.security.acl.NewToken;
 import org.consulkv.server.security.acl.PolicyOperations;
@@ -64,15 +64,18 @@ final class InitialTokens {
   /// See [TokenWrites.ReserveBootstrap].
   static void reserveBootstrap(Server server, String secret) {
     server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new TokenWrites.ReserveBootstrap(server.capabilities().bootstrap(), secret))
         .join();
   }
 
   private CompletableFuture<Duration> step() {
-    if (!server.operations().hasValidState() || read(new TokenReads.IsBootstrapped())) {
+    if (server.replica().prefersLeader()) {
+      return CompletableFuture.completedFuture(POLL_INTERVAL);
+    }
+    if (!server.replica().hasValidState() || read(new TokenReads.IsBootstrapped())) {
       done.run();
       return CompletableFuture.completedFuture(DONE_INTERVAL);
     }
@@ -80,8 +83,8 @@ final class InitialTokens {
       return CompletableFuture.completedFuture(POLL_INTERVAL);
     }
     return server
-        .operations()
-        .barrier(Consistency.DEFAULT)
+        .gateway()
+        .read(Envelope.ofSystem(), new TokenReads.IsBootstrapped(), QueryOptions.DEFAULT)
         .thenCompose(_ -> writeNext())
         .handle((_, failure) -> stepEnded(failure));
   }
@@ -100,7 +103,7 @@ final class InitialTokens {
         || read(new PolicyOperations.Get(Policy.GLOBAL_MANAGEMENT)).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    return server.operations().run(Caller.SYSTEM, nextWrite());
+    return server.gateway().execute(Envelope.ofSystem(), nextWrite());
   }
 
   private Action<?> nextWrite() {
@@ -120,7 +123,8 @@ final class InitialTokens {
     return new TokenWrites.Bootstrap(server.capabilities().bootstrap(), 0, managementSecret);
   }
 
+  /// A stale read of one row never waits.
   private <T> T read(Read<T> read) {
-    return server.operations().read(Caller.SYSTEM, read).value();
+    return server.gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE).join().value();
   }
 }

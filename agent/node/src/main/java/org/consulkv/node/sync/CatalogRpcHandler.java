@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
@@ -18,7 +17,6 @@ import org.consulkv.consensus.LogLimits;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.node.fence.StaleFenceException;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
@@ -29,22 +27,18 @@ import org.consulkv.node.sync.CatalogCalls.DefaultEntries;
 import org.consulkv.node.sync.CatalogCalls.EntryIndex;
 import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
-import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.AliasTarget;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.SyncReads;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.UnusableStateException;
-import org.consulkv.server.engine.gateway.RequestLimit;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Read;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.mesh.configentry.ProxyDefaultsRead;
 import org.consulkv.state.Command;
@@ -68,20 +62,12 @@ public final class CatalogRpcHandler {
   private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult("", false));
   private static final Bytes STALE = CHANGE.encodeResponse(new ChangeResult("", true));
 
-  private static final Executor WORKERS = CallWorkers::execute;
-
-  private final Server server;
-  private final LeaderCatalogClient catalog;
+  private final Gateway gateway;
   private final ServerCatalogClient cluster;
 
-  private final RequestLimiter limiter;
-
-  public CatalogRpcHandler(Server server, ServerCatalogClient cluster, RequestLimiter limiter) {
-    this.server = server;
-    catalog = new LeaderCatalogClient(server);
+  public CatalogRpcHandler(Server server, ServerCatalogClient cluster) {
+    gateway = server.gateway();
     this.cluster = cluster;
-
-    this.limiter = limiter;
   }
 
   public void addTo(RpcMethods methods) {
@@ -126,43 +112,32 @@ public final class CatalogRpcHandler {
         request -> {
           NodeQuery call = method.decodeRequest(request);
           return RpcErrors.translateBlocking(
-              server
-                  .calls()
-                  .await(
-                      call.token(),
-                      read.apply(call),
-                      call.index(),
-                      CatalogCheckSource.MAX_WAIT,
-                      WORKERS),
+              gateway.read(
+                  CallWorkers.envelope(call.token()),
+                  read.apply(call),
+                  QueryOptions.STALE.blocking(call.index(), CatalogCheckSource.MAX_WAIT)),
               found -> method.encodeResponse(response.apply(call, found)));
         });
   }
 
   private CompletableFuture<Bytes> view(NodeQuery call) {
-    limiter.admit(RequestLimit.Kind.READ, VIEW.name(), "agent");
-    return afterBarrier(call.token())
-        .thenApplyAsync(_ -> VIEW.encodeResponse(bounded(call)), CallWorkers.of(RpcPeer.current()));
-  }
-
-  /// Completes when this server knows the token, if the leader does.
-  private CompletableFuture<Void> afterBarrier(String token) {
-    return server
-        .operations()
-        .barrier(Consistency.DEFAULT)
-        .thenCompose(_ -> server.calls().load(token));
+    return gateway
+        .read(
+            CallWorkers.envelope(call.token()).limitedAs(VIEW.name(), false),
+            new SyncReads.View(call.node()),
+            QueryOptions.DEFAULT)
+        .thenApply(Indexed::value)
+        // An unknown token counts as one without permissions.
+        .exceptionallyCompose(failure ->
+            PermissionDeniedException.isDenial(AsyncErrors.cause(failure))
+                ? CompletableFuture.completedFuture(CatalogView.EMPTY)
+                : CompletableFuture.failedFuture(failure))
+        .thenApplyAsync(
+            view -> VIEW.encodeResponse(bounded(call, view)), CallWorkers.of(RpcPeer.current()));
   }
 
   /// A token for any service can add entries to any node, and the answer is encoded in memory.
-  private CatalogView bounded(NodeQuery call) {
-    Caller caller;
-    try {
-      caller = server.calls().authenticate(call.token(), AuditTrail.NONE);
-    } catch (UnusableStateException e) {
-      throw e;
-    } catch (ApiException _) {
-      return CatalogView.EMPTY; // An unknown token counts as one without permissions.
-    }
-    CatalogView whole = server.operations().read(caller, new SyncReads.View(call.node())).value();
+  private static CatalogView bounded(NodeQuery call, CatalogView whole) {
     CatalogView part = whole.within(HeapShare.OUTPUT.bytes());
     if (!part.equals(whole)) {
       LOG.atWarn()
@@ -174,38 +149,24 @@ public final class CatalogRpcHandler {
 
   /// A long change is decoded only for a token that may write some node or service.
   private CompletableFuture<Bytes> admit(CatalogChange request) {
-    if (request.onlyLeader() && !server.leads()) {
-      throw new RpcException(Reason.NO_LEADER, "not the leader");
-    }
-    limiter.admit(
-        server.leads() ? RequestLimit.Kind.LEADER_WRITE : RequestLimit.Kind.WRITE,
-        CHANGE.name(),
-        "agent");
     RpcPeer peer = RpcPeer.current();
-    if (request.command().length() <= MemoryBudget.SMALL_BYTES) {
-      return change(peer, request);
-    }
-    return afterBarrier(request.token())
-        .thenComposeAsync(
-            _ -> {
-              server
-                  .calls()
-                  .authenticate(request.token(), AuditTrail.NONE)
-                  .require(AgentPermissions.WRITE_ANY);
-              return change(peer, request);
-            },
-            CallWorkers.of(peer));
+    Envelope arrival = CallWorkers.envelope(request.token()).limitedAs(CHANGE.name(), true);
+    return request.command().length() <= MemoryBudget.SMALL_BYTES
+        ? change(arrival, peer, request)
+        : gateway
+            .read(arrival, new SyncReads.MayWrite(), QueryOptions.DEFAULT)
+            .thenComposeAsync(_ -> change(arrival, peer, request), CallWorkers.of(peer));
   }
 
-  private CompletableFuture<Bytes> change(RpcPeer peer, CatalogChange request) {
+  private CompletableFuture<Bytes> change(Envelope arrival, RpcPeer peer, CatalogChange request) {
     return switch (command(request)) {
       case CatalogCommand change ->
           cluster
-              .change(peer, change, request.token(), request.fence(), request.onlyLeader())
+              .change(arrival, peer, change, request.token(), request.fence(), request.onlyLeader())
               .thenApply(_ -> CHANGED);
       case CoordinateCommand.Update(var coordinates) when coordinates.size() == 1 -> {
-        CatalogClient client = request.onlyLeader() ? catalog : cluster;
-        client.updateCoordinate(coordinates.getFirst(), request.token());
+        cluster.updateCoordinate(
+            arrival, coordinates.getFirst(), request.token(), request.onlyLeader());
         yield CompletableFuture.completedFuture(CHANGED);
       }
       default -> throw new RpcException(Reason.REFUSED, "a call may update only one coordinate");

@@ -3,16 +3,16 @@ package org.consulkv.node.sync;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.node.local.CatalogCheckSource;
-import org.consulkv.ports.AuditTrail;
+import org.consulkv.node.router.CallWorkers;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.discovery.coordinate.CoordinateOperations;
-import org.consulkv.server.engine.log.Consistency;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Read;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.mesh.configentry.ProxyDefaultsRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -30,10 +30,10 @@ public final class LeaderCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<CatalogView> view(String node) {
-    OperationExecutor operations = server.operations();
-    return operations
-        .barrier(Consistency.DEFAULT)
-        .thenApply(_ -> operations.read(Caller.SYSTEM, new SyncReads.View(node)).value());
+    return server
+        .gateway()
+        .read(Envelope.ofSystem(), new SyncReads.View(node), QueryOptions.DEFAULT)
+        .thenApply(Indexed::value);
   }
 
   @Override
@@ -51,17 +51,20 @@ public final class LeaderCatalogClient implements CatalogClient {
 
   private <T> CompletableFuture<Indexed<T>> await(Read<T> read, long index) {
     return server
-        .calls()
-        .await(Caller.SYSTEM, read, index, CatalogCheckSource.MAX_WAIT, Runnable::run);
+        .gateway()
+        .read(
+            Envelope.ofSystem(),
+            read,
+            QueryOptions.STALE.blocking(index, CatalogCheckSource.MAX_WAIT));
   }
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String token) {
-    return change(command, token, AuditTrail.NONE);
+    return change(CallWorkers.envelope(token, RpcPeer.SELF), command);
   }
 
-  CompletableFuture<Void> change(CatalogCommand command, String token, AuditTrail audit) {
-    return server.calls().run(token, audit, new CatalogWrites.Change(command, true));
+  CompletableFuture<Void> change(Envelope envelope, CatalogCommand command) {
+    return server.gateway().execute(envelope, new CatalogWrites.Change(command, true));
   }
 
   /// Does nothing if the token does not permit it.
@@ -69,9 +72,9 @@ public final class LeaderCatalogClient implements CatalogClient {
   public void updateCoordinate(NodeCoordinate coordinate, String token) {
     var _ =
         server
-            .calls()
-            .run(
-                token,
+            .gateway()
+            .execute(
+                CallWorkers.envelope(token),
                 new CoordinateOperations.Update(
                     server.capabilities().coordinates(), coordinate, true));
   }

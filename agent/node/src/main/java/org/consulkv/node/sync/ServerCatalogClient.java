@@ -5,20 +5,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.node.fence.FencedWriter;
 import org.consulkv.node.fence.LeaderFences;
+import org.consulkv.node.router.CallForward;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Router;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogResources;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.jspecify.annotations.Nullable;
 
 /// Accesses the catalog of a cluster from one of its servers: reads are local unless it is sick,
 /// changes go to the leader.
@@ -27,6 +31,7 @@ import org.consulkv.state.coordinate.NodeCoordinate;
 public final class ServerCatalogClient implements CatalogClient {
   private final LeaderCatalogClient local;
   private final RemoteCatalogClient remote;
+  private final Gateway gateway;
   private final Router router;
   private final CallAudit audit;
   private final LeaderFences fences;
@@ -46,6 +51,7 @@ public final class ServerCatalogClient implements CatalogClient {
     this.audit = audit;
     local = new LeaderCatalogClient(server);
     this.router = router;
+    gateway = server.gateway();
   }
 
   @Override
@@ -68,64 +74,82 @@ public final class ServerCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String token) {
-    return writer.write(fence -> change(RpcPeer.SELF, command, token, fence, false));
+    return writer.write(
+        fence -> change(Envelope.ofSystem(), RpcPeer.SELF, command, token, fence, false));
   }
 
   /// Makes a change for an agent, and records it in the audit log.
   ///
   /// @param onlyHere whether it must not be forwarded
   CompletableFuture<Void> change(
-      RpcPeer peer, CatalogCommand command, String token, long fence, boolean onlyHere) {
+      Envelope arrival,
+      RpcPeer peer,
+      CatalogCommand command,
+      String token,
+      long fence,
+      boolean onlyHere) {
     String operation = command instanceof CatalogCommand.Register ? "register" : "deregister";
-    return audit.run(
-        new CallAudit.Call(
-            CatalogCalls.CHANGE.name(), operation, peer, token, () -> CatalogResources.of(command)),
-        trail ->
-            onlyHere || router.leads()
-                ? here(command, token, fence, trail)
-                : forward(command, token, fence, trail));
-  }
-
-  private CompletableFuture<Void> forward(
-      CatalogCommand command, String token, long fence, AuditTrail trail) {
-    return toLeader(command, token, fence)
-        .thenCompose(answered ->
-            answered
-                ? CompletableFuture.completedFuture(null)
-                : here(command, token, fence, trail));
-  }
-
-  private CompletableFuture<Void> here(
-      CatalogCommand command, String token, long fence, AuditTrail trail) {
     String node =
         switch (command) {
           case CatalogCommand.Register register -> register.node().name();
           case CatalogCommand.Deregister deregister -> deregister.node();
         };
-    return fences.admit(node, fence, () -> local.change(command, token, trail));
+    return audit.run(
+        new CallAudit.Call(
+            CatalogCalls.CHANGE.name(), operation, peer, token, () -> CatalogResources.of(command)),
+        trail ->
+            onLeader(
+                arrival,
+                command,
+                token,
+                fence,
+                onlyHere,
+                () ->
+                    fences.admit(
+                        node,
+                        fence,
+                        () ->
+                            local.change(
+                                CallWorkers.envelope(token, peer).auditedBy(trail), command))));
   }
 
   @Override
   public void updateCoordinate(NodeCoordinate coordinate, String token) {
-    if (router.leads()) {
-      local.updateCoordinate(coordinate, token);
-    } else {
-      var _ =
-          toLeader(
-              new CoordinateCommand.Update(java.util.List.of(coordinate)),
-              token,
-              LeaderFences.NONE);
-    }
+    updateCoordinate(Envelope.ofSystem(), coordinate, token, false);
   }
 
-  /// Returns whether the leader made the change; false if this server has become the leader.
-  private CompletableFuture<Boolean> toLeader(Command command, String token, long fence) {
+  /// Reports no failure, because the next coordinate follows soon.
+  void updateCoordinate(
+      Envelope arrival, NodeCoordinate coordinate, String token, boolean onlyHere) {
+    var _ =
+        onLeader(
+            arrival,
+            new CoordinateCommand.Update(List.of(coordinate)),
+            token,
+            LeaderFences.NONE,
+            onlyHere,
+            () -> {
+              local.updateCoordinate(coordinate, token);
+              return CompletableFuture.completedFuture(null);
+            });
+  }
 
-    return router
-        .toLeader(RemoteCatalogClient.changeCall(router, command, true, token, fence))
-        .thenApply(answer -> {
-          answer.ifPresent(RemoteCatalogClient::requireAllowed);
-          return answer.isPresent();
-        });
+  private CompletableFuture<Void> onLeader(
+      Envelope arrival,
+      Command command,
+      String token,
+      long fence,
+      boolean onlyHere,
+      Supplier<CompletableFuture<Void>> here) {
+    return CallForward.<@Nullable Void>onLeader(
+        gateway,
+        arrival,
+        router,
+        onlyHere ? null : () -> RemoteCatalogClient.changeCall(router, command, true, token, fence),
+        answer -> {
+          RemoteCatalogClient.requireAllowed(answer);
+          return null;
+        },
+        here);
   }
 }

@@ -19,12 +19,12 @@ import org.consulkv.node.cluster.Member;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.takeover.TakeoverCalls.ServerState;
 import org.consulkv.node.takeover.TakeoverCalls.Settings;
 import org.consulkv.node.takeover.TakeoverCalls.TakeoverRequest;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.RpcTls;
@@ -94,14 +94,12 @@ public record Takeover(
           String token = method.decodeRequest(encoded).token();
           return RpcErrors.translate(() ->
               server
-                  .calls()
-                  .asCaller(
-                      token,
-                      AuditTrail.NONE,
-                      caller -> {
-                        caller.require(permission);
-                        return completedFuture(method.encodeResponse(action.get()));
-                      }));
+                  .gateway()
+                  .authenticate(CallWorkers.envelope(token))
+                  .thenCompose(caller -> {
+                    caller.require(permission);
+                    return completedFuture(method.encodeResponse(action.get()));
+                  }));
         });
   }
 

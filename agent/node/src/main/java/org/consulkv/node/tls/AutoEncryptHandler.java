@@ -10,6 +10,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.NodeConfig;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.tls.AutoEncryptCalls.SignRequest;
 import org.consulkv.node.tls.AutoEncryptCalls.SignResponse;
@@ -22,6 +23,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.rpc.RpcTls;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.slf4j.Logger;
@@ -65,6 +67,7 @@ public final class AutoEncryptHandler {
       throw refused("auto_encrypt.allow_tls is not set on this server");
     }
     SignRequest request = SIGN.decodeRequest(encoded);
+    Envelope envelope = CallWorkers.envelope(request.token());
     return audit.run(
         new CallAudit.Call(
             SIGN.name(),
@@ -73,7 +76,10 @@ public final class AutoEncryptHandler {
             request.token(),
             () -> List.of("node:" + request.node())),
         trail ->
-            server.calls().asCaller(request.token(), trail, caller -> answer(caller, request)));
+            server
+                .gateway()
+                .authenticate(envelope.auditedBy(trail))
+                .thenCompose(caller -> answer(caller, request)));
   }
 
   /// Callers are anonymous, so their names are looked at only if they have the permission.
@@ -90,7 +96,8 @@ public final class AutoEncryptHandler {
     return claims
         .requireCertifiable(
             caller, request.node(), member -> member.mayHaveRequested(request.publicKey()))
-        .thenCompose(_ -> server.operations().run(caller, sign))
+        .thenCompose(
+            _ -> server.gateway().execute(Envelope.of(caller, CallWorkers.of(caller.id())), sign))
         .thenApply(signed -> {
           LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
           boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();

@@ -17,7 +17,8 @@ import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
 import org.consulkv.server.discovery.catalog.AliasTarget;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -136,8 +137,9 @@ class LocalAliasSourceTest {
     var found =
         agent
             .server
-            .operations()
-            .read(Caller.SYSTEM, new AliasTarget("other", ""))
+            .gateway()
+            .read(Envelope.ofSystem(), new AliasTarget("other", ""), QueryOptions.STALE)
+            .join()
             .map(checks -> checks.map(CatalogCheckSource::aliased));
 
     assertThat(found.value().orElseThrow().stream().map(Aliased::id)).containsExactly("b");

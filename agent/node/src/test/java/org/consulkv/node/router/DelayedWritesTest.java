@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckStatus;
-import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.fence.LeaderFences;
@@ -19,7 +18,6 @@ import org.consulkv.node.keycheck.KeyCheckCalls;
 import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.local.SimulatedAgent;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.sync.AntiEntropy;
@@ -202,14 +200,14 @@ class DelayedWritesTest {
 
   private Clients serve(Server server, Router router, RpcMethods methods) {
     var metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "", time, new VirtualTime());
-    var limiter = new RequestLimiter(() -> RequestLimitConfig.DEFAULT, time, metrics);
+
     var fences = new LeaderFences(() -> server.status().term(), random);
     var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);
     var catalog =
         new ServerCatalogClient(
             server, router, methods.audit(), () -> "", fences, keyChecks.writer());
-    keyChecks.addTo(methods, limiter);
-    new CatalogRpcHandler(server, catalog, limiter).addTo(methods);
+    keyChecks.addTo(methods);
+    new CatalogRpcHandler(server, catalog).addTo(methods);
     return new Clients(catalog, keyChecks);
   }
 

@@ -41,16 +41,12 @@ class RpcErrorsTest {
   }
 
   @Test
-  void aBlockingQueryRunsUntilItWaitsAndIsCancelledOnlyThen() {
-    var started = new CompletableFuture<CompletableFuture<String>>();
+  void aBlockingQueryThatWaitsIsIdleAndCanBeCancelled() {
     var query = new CompletableFuture<String>();
-    RunningCall call = observe(RpcErrors.translateWhenStarted(started, Bytes::utf8));
+    RunningCall call = observe(RpcErrors.translateBlocking(query, Bytes::utf8));
 
     call.cancel(false);
-    assertThat(idle).isFalse();
-    assertThat(call).isNotDone();
 
-    started.complete(query);
     assertThat(idle).isTrue();
     assertThat(query).isCancelled();
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import org.consulkv.node.local.SimulatedAgent;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -47,8 +47,8 @@ class ProxyDefaultsWatchTest {
 
     agent
         .server
-        .operations()
-        .run(Caller.SYSTEM, new ConfigOperations.Bootstrap(defaults("web", "http")))
+        .gateway()
+        .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(defaults("web", "http")))
         .join();
     assertThat(config()).isEqualTo("{\"protocol\":\"http\"}");
 
@@ -57,8 +57,8 @@ class ProxyDefaultsWatchTest {
 
     agent
         .server
-        .operations()
-        .run(Caller.SYSTEM, new ConfigOperations.Delete("service-defaults", "web"))
+        .gateway()
+        .execute(Envelope.ofSystem(), new ConfigOperations.Delete("service-defaults", "web"))
         .join();
     assertThat(config()).isEmpty();
   }
@@ -67,8 +67,8 @@ class ProxyDefaultsWatchTest {
   void updatesProxiesThatWereRegisteredBefore() {
     agent
         .server
-        .operations()
-        .run(Caller.SYSTEM, new ConfigOperations.Bootstrap(defaults("web", "grpc")))
+        .gateway()
+        .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(defaults("web", "grpc")))
         .join();
     agent.service(WEB);
     assertThat(config()).isEmpty();

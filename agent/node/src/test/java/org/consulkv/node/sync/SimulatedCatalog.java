@@ -8,7 +8,8 @@ import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -97,7 +98,12 @@ final class SimulatedCatalog implements CatalogClient {
           long found =
               cluster
                   .leader()
-                  .map(server -> server.operations().read(Caller.SYSTEM, question).index())
+                  .map(server ->
+                      server
+                          .gateway()
+                          .read(Envelope.ofSystem(), question, QueryOptions.STALE)
+                          .join()
+                          .index())
                   .orElse(0L);
           if (answer.isDone() || !agent.running) {
             return;

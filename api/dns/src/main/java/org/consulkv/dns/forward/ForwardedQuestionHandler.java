@@ -3,11 +3,10 @@ package org.consulkv.dns.forward;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
@@ -24,19 +23,17 @@ import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
-import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Record;
 
 /// Answers questions that other agents forward to this server.
@@ -51,8 +48,6 @@ public final class ForwardedQuestionHandler {
 
   /// After this time a watch gets the current answer.
   static final Duration MAX_WAIT = Duration.ofMinutes(5);
-
-  private static final Executor WATCHERS = Thread::startVirtualThread;
 
   private final Server server;
   private final BiFunction<String, String, QueryExecutor> queries;
@@ -86,18 +81,13 @@ public final class ForwardedQuestionHandler {
     ServiceWatch call = DnsCalls.WATCH.decodeRequest(encoded);
     ForwardedQuestion asked = DnsCalls.FORWARDED_QUESTION.decodeRequest(call.question());
     var read = new CatalogLookup<>(new ServiceQuestionQuery(asked, datacenter(), serial));
-    if (call.index() == 0) {
-      return when(barrier(asked), _ -> encode(server.operations().read(caller(asked), read)));
-    }
+    QueryOptions options =
+        call.index() == 0
+            ? StalenessPolicy.options(asked.config())
+            : QueryOptions.STALE.blocking(call.index(), MAX_WAIT);
     return RpcErrors.translateBlocking(
-        server.calls().await(asked.token(), read, call.index(), MAX_WAIT, WATCHERS),
+        server.gateway().read(CallWorkers.envelope(asked.token()), read, options),
         ForwardedQuestionHandler::encode);
-  }
-
-  /// Completes when the state may be used, and the token can be resolved.
-  private CompletableFuture<Void> barrier(ForwardedQuestion asked) {
-    return StalenessPolicy.barrier(server.operations(), asked.config())
-        .thenCompose(_ -> server.calls().load(asked.token()));
   }
 
   private static Bytes encode(Indexed<Bytes> answer) {
@@ -106,10 +96,6 @@ public final class ForwardedQuestionHandler {
 
   private String datacenter() {
     return server.config().datacenter();
-  }
-
-  private Caller caller(ForwardedQuestion asked) {
-    return server.calls().authenticate(asked.token(), AuditTrail.NONE);
   }
 
   private CompletableFuture<Bytes> answer(Bytes encoded) {
@@ -130,16 +116,47 @@ public final class ForwardedQuestionHandler {
     if (otherDatacenter.filter(servers::knows).isPresent()) {
       return servers.ask(otherDatacenter, asked.withoutForwarding());
     }
+    Envelope envelope = CallWorkers.envelope(asked.token());
+    CompletableFuture<Indexed<Long>> change =
+        server
+            .gateway()
+            .read(
+                envelope, new CatalogLookup.LastChange(), StalenessPolicy.options(asked.config()));
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is awaited below.
     CompletableFuture<CompletableFuture<QueryExecutor>> started =
-        barrier(asked).thenApply(_ -> ready(lookup, runner, question));
+        change.thenApply(_ -> ready(lookup, runner, question));
     RunningCall call =
-        when(
-            started.thenCompose(execution -> execution),
-            ready -> {
-              var prepared = new Lookup(zone, ready, serial.getAsLong());
-              return answer(prepared, question, query.get(), record, asked);
-            });
+        RpcErrors.translate(() ->
+            started
+                .thenCompose(execution -> execution)
+                .thenCompose(ready -> {
+                  var prepared = new Lookup(zone, ready, serial.getAsLong());
+                  Caller caller = Objects.requireNonNull(envelope.caller());
+                  var read =
+                      new CatalogLookup<>(catalog -> {
+                        Supplier<Optional<DnsResponse>> response =
+                            () ->
+                                prepared
+                                    .answer(catalog, question)
+                                    .map(answer ->
+                                        new ResponseBuilder(
+                                                asked.config(),
+                                                !asked.config().recursors().isEmpty())
+                                            .answer(query.get(), record, answer));
+                        return prepared.isAboutService(question)
+                            ? responses.answer(
+                                asked,
+                                caller,
+                                change.resultNow(),
+                                () -> response.get().orElseThrow())
+                            : response
+                                .get()
+                                .map(built -> ServiceResponses.written(built, asked))
+                                .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false));
+                      });
+                  return server.gateway().read(envelope, read, QueryOptions.STALE);
+                })
+                .thenApply(found -> DnsCalls.ASK.encodeResponse(found.value())));
     // A prepared query may wait for another datacenter, which must not delay the agent's calls.
     var _ =
         started.thenAccept(execution -> {
@@ -150,47 +167,12 @@ public final class ForwardedQuestionHandler {
     return call;
   }
 
-  /// Answers at once if nothing has to be awaited, and otherwise not on a thread of the log.
-  private static <T extends @Nullable Object> RunningCall when(
-      CompletableFuture<T> ready, Function<T, Bytes> answer) {
-    return RpcErrors.translate(() ->
-        ready.isDone()
-            ? ready.thenApply(answer)
-            : ready.thenApplyAsync(answer, CallWorkers.of(RpcPeer.current())));
-  }
-
   private CompletableFuture<QueryExecutor> ready(
       Lookup lookup, QueryExecutor runner, Question question) {
     return lookup
         .query(question)
         .map(name -> runner.ready(name, question.asker()))
         .orElseGet(() -> CompletableFuture.completedFuture(runner));
-  }
-
-  private Bytes answer(
-      Lookup lookup, Question question, DnsQuery query, Record record, ForwardedQuestion asked) {
-    boolean recursion = !asked.config().recursors().isEmpty();
-    Caller caller = caller(asked);
-    OperationExecutor operations = server.operations();
-    Supplier<Optional<DnsResponse>> response =
-        () ->
-            operations
-                .read(caller, lookup.of(question))
-                .value()
-                .map(answer ->
-                    new ResponseBuilder(asked.config(), recursion).answer(query, record, answer));
-    DnsMessage message =
-        lookup.isAboutService(question)
-            ? responses.answer(
-                asked,
-                caller,
-                operations.read(caller, new CatalogLookup.LastChange()),
-                () -> response.get().orElseThrow())
-            : response
-                .get()
-                .map(built -> ServiceResponses.written(built, asked))
-                .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false));
-    return DnsCalls.ASK.encodeResponse(message);
   }
 
   private static InetAddress sender(ForwardedQuestion asked) {

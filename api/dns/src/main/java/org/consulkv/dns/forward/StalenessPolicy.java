@@ -1,11 +1,9 @@
 package org.consulkv.dns.forward;
 
-import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.server.engine.log.Consistency;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.log.QueryOptions;
 
-/// Decides by `allow_stale` and `max_stale` whether a server may answer without a barrier.
+/// Translates `allow_stale` and `max_stale`.
 public final class StalenessPolicy {
   private StalenessPolicy() {}
 
@@ -14,12 +12,11 @@ public final class StalenessPolicy {
     return config.allowStale() && config.maxStale().compareTo(DnsConfig.DEFAULT.maxStale()) >= 0;
   }
 
-  /// Completes when the present state may be used.
-  public static CompletableFuture<Void> barrier(OperationExecutor operations, DnsConfig config) {
-    boolean stale =
-        allowsAnyAge(config)
-            || (config.allowStale()
-                && operations.contact().last().compareTo(config.maxStale()) <= 0);
-    return operations.barrierOrRefusal(stale ? Consistency.STALE : Consistency.DEFAULT);
+  public static QueryOptions options(DnsConfig config) {
+    return allowsAnyAge(config)
+        ? QueryOptions.STALE
+        : config.allowStale()
+            ? QueryOptions.STALE.staleForAtMost(config.maxStale())
+            : QueryOptions.DEFAULT;
   }
 }

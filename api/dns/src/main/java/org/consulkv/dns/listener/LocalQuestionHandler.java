@@ -5,12 +5,14 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
+import org.consulkv.dns.forward.StalenessPolicy;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
@@ -22,12 +24,19 @@ import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.dns.message.TokenProblem;
 import org.consulkv.dns.recursion.Recursor;
+import org.consulkv.limits.turns.CallerId;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
-import org.consulkv.server.engine.operation.OperationExecutor;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,13 +51,20 @@ import org.xbill.DNS.Record;
 final class LocalQuestionHandler implements QuestionHandler {
   private static final Logger LOG = LoggerFactory.getLogger("agent.dns");
 
+  /// The caller while the agent's token for DNS does not exist.
+  private static final Caller UNKNOWN_TOKEN = Caller.unauthenticated(AuditTrail.NONE);
+
   private final AnswerSource.Local source;
+  private final Gateway gateway;
+  private final ReplicaStatus replica;
+  private final EventLoop loop;
   private final RecursionHandler recursion;
   private final ExternalAliasResolver aliases;
   private final ForwardedAnswers forwarded;
   private final AnswerCache cache = new AnswerCache();
   private @Nullable AgentConfig config;
   private Zone zone;
+  private QueryOptions options;
   private final WaitingQuestions waiting;
   private Indexed<Long> lastChange = new Indexed<>(0, 0L);
 
@@ -64,6 +80,9 @@ final class LocalQuestionHandler implements QuestionHandler {
       SocketTransport transport,
       RandomGenerator random) {
     this.source = source;
+    gateway = source.server().gateway();
+    replica = source.server().replica();
+    this.loop = loop;
     waiting = new WaitingQuestions(loop);
     Recursor recursor = new Recursor(loop, transport, random);
     recursion = new RecursionHandler(recursor);
@@ -77,6 +96,7 @@ final class LocalQuestionHandler implements QuestionHandler {
                     new AnswerSource.Remote(source.config(), servers), loop, transport, random));
     config = source.config().get();
     zone = Zone.of(config);
+    options = StalenessPolicy.options(config.dns());
   }
 
   @Override
@@ -85,22 +105,58 @@ final class LocalQuestionHandler implements QuestionHandler {
       responder.ignore();
       return;
     }
-    AgentConfig current = source.config().get();
-    updateConfig(current);
-    if (source.server().operations().needsOtherServer()) {
-      askOtherServers(message, sender, tcp, responder);
+    updateConfig(source.config().get());
+    String token = source.token().get();
+    long index = replica.index();
+    Caller caller = gateway.immediateCaller(token, options);
+    if (caller != null && index == stateIndex && replica.generation() == lastChange.value()) {
+      answerNow(caller, message, sender, tcp, responder);
       return;
     }
-    CompletableFuture<Void> barrier = source.barrier(current.dns());
-    if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
-      try {
-        answerNow(message, sender, tcp, responder);
-      } catch (UnusableStateException _) {
-        askOtherServers(message, sender, tcp, responder);
-      }
-    } else {
-      answerAfter(barrier, ByteBufUtil.getBytes(message), sender, tcp, responder);
+    Envelope envelope = Envelope.of(token, addressOf(sender), loop);
+    CompletableFuture<Indexed<Long>> change =
+        gateway.read(envelope, new CatalogLookup.LastChange(), options);
+    if (change.isDone()) {
+      proceed(change, index, envelope, message, sender, tcp, responder);
+      return;
     }
+    byte[] copy = ByteBufUtil.getBytes(message);
+    if (!waiting.await(
+        WaitingQuestions.LOCAL,
+        () -> change,
+        _ ->
+            proceed(
+                change, index, envelope, Unpooled.wrappedBuffer(copy), sender, tcp, responder))) {
+      fail(copy, tcp, responder);
+    }
+  }
+
+  /// Continues when the gateway has read the last change, or has refused to.
+  ///
+  /// @param index of the state before that read
+  private void proceed(
+      CompletableFuture<Indexed<Long>> change,
+      long index,
+      Envelope envelope,
+      ByteBuf message,
+      InetAddress sender,
+      boolean tcp,
+      Responder responder) {
+    if (!change.isCompletedExceptionally()) {
+      lastChange = change.resultNow();
+      stateIndex = index;
+      answerNow(Objects.requireNonNull(envelope.caller()), message, sender, tcp, responder);
+    } else if (UnusableStateException.caused(change.exceptionNow())) {
+      askOtherServers(message, sender, tcp, responder);
+    } else if (PermissionDeniedException.isDenial(change.exceptionNow())) {
+      answer(UNKNOWN_TOKEN, ByteBufUtil.getBytes(message), sender, tcp, responder);
+    } else {
+      fail(ByteBufUtil.getBytes(message), tcp, responder);
+    }
+  }
+
+  private static CallerId addressOf(InetAddress sender) {
+    return CallerId.ofAddress(AddressFormat.ip(sender));
   }
 
   @SuppressWarnings("ReferenceEquality") // Each reload creates a new object; comparing all is slow.
@@ -108,12 +164,13 @@ final class LocalQuestionHandler implements QuestionHandler {
     if (current != config) {
       config = current;
       zone = Zone.of(current);
+      options = StalenessPolicy.options(current.dns());
     }
   }
 
-  private void answerNow(ByteBuf message, InetAddress sender, boolean tcp, Responder responder) {
-    Caller caller = source.caller();
-    cache.setVersion(zone, caller, lastChange(caller));
+  private void answerNow(
+      Caller caller, ByteBuf message, InetAddress sender, boolean tcp, Responder responder) {
+    cache.setVersion(zone, caller, lastChange);
     DnsResponse cached = cache.find(message, tcp);
     if (cached != null) {
       warnIfRestricted(cached);
@@ -121,44 +178,6 @@ final class LocalQuestionHandler implements QuestionHandler {
       return;
     }
     answer(caller, ByteBufUtil.getBytes(message), sender, tcp, responder);
-  }
-
-  private Indexed<Long> lastChange(Caller caller) {
-    OperationExecutor operations = source.server().operations();
-    long index = operations.index();
-    if (index != stateIndex || operations.generation() != lastChange.value()) {
-      lastChange = operations.read(caller, new CatalogLookup.LastChange());
-      stateIndex = index;
-    }
-    return lastChange;
-  }
-
-  /// Waits until the leader confirms that the state is up to date.
-  private void answerAfter(
-      CompletableFuture<Void> barrier,
-      byte[] message,
-      InetAddress sender,
-      boolean tcp,
-      Responder responder) {
-    boolean waits =
-        waiting.await(
-            WaitingQuestions.LOCAL,
-            () -> barrier,
-            passed -> {
-              try {
-                passed.join();
-                answer(source.caller(), message, sender, tcp, responder);
-              } catch (CompletionException | UnusableStateException e) {
-                if (UnusableStateException.caused(e)) {
-                  askOtherServers(Unpooled.wrappedBuffer(message), sender, tcp, responder);
-                } else {
-                  fail(message, tcp, responder);
-                }
-              }
-            });
-    if (!waits) {
-      fail(message, tcp, responder);
-    }
   }
 
   private void askOtherServers(
@@ -191,7 +210,7 @@ final class LocalQuestionHandler implements QuestionHandler {
       return;
     }
     Question question = new Question(asked.getName(), asked.getType(), query.asker(sender));
-    var pending = new PendingQuestion(query, asked, message, caller, lastChange(caller));
+    var pending = new PendingQuestion(query, asked, message, zone, caller, lastChange);
     Lookup lookup = new Lookup(zone, source.queries(), source.serial().getAsLong());
     Optional<String> datacenter = lookup.otherDatacenter(question);
     if (datacenter.isPresent() && isKnown(datacenter.get())) {
@@ -214,7 +233,12 @@ final class LocalQuestionHandler implements QuestionHandler {
   ///   it for a later state
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record PendingQuestion(
-      DnsQuery query, Record question, byte[] message, Caller caller, Indexed<Long> lastChange) {}
+      DnsQuery query,
+      Record question,
+      byte[] message,
+      Zone zone,
+      Caller caller,
+      Indexed<Long> lastChange) {}
 
   /// Answers as soon as the prepared query was executed, which may involve other datacenters.
   private void whenReady(
@@ -237,32 +261,44 @@ final class LocalQuestionHandler implements QuestionHandler {
   @SuppressWarnings("ReferenceEquality") // there is one object for unknown tokens
   private void answer(
       Lookup lookup, Question question, PendingQuestion asked, Responder responder) {
-    // The cache may have seen a later state while this question was waiting.
     Caller caller = asked.caller();
-    cache.setVersion(zone, caller, asked.lastChange());
-    if (caller == AnswerSource.Local.UNKNOWN_TOKEN && zone.contains(question.name())) {
+    if (caller == UNKNOWN_TOKEN && zone.contains(question.name())) {
       source.warnings().report(TokenProblem.UNKNOWN);
       responder.reply(responses().unknownToken(asked.query()), asked.message());
       return;
     }
-    Optional<Answer> found;
-    try {
-      found = source.server().operations().read(caller, lookup.of(question)).value();
-    } catch (ApiException refused) {
+    Envelope envelope = Envelope.of(caller.from(addressOf(question.asker())), loop);
+    // The read completes on this event loop, and a long one only after its turn.
+    AsyncErrors.whenDone(
+        gateway.read(envelope, lookup.of(question), QueryOptions.STALE),
+        (found, failure) -> {
+          if (failure == null) {
+            reply(found.value(), question, asked, responder);
+          } else {
+            report(failure, question);
+            responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
+          }
+        });
+  }
+
+  private static void report(Throwable failure, Question question) {
+    if (failure instanceof ApiException) {
       LOG.atDebug()
           .addKeyValue("name", question.name())
-          .addKeyValue("error", refused.getMessage())
+          .addKeyValue("error", failure.getMessage())
           .log("refused a DNS question");
-      responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
-      return;
-    } catch (RuntimeException e) {
+    } else {
       LOG.atError()
           .addKeyValue("name", question.name())
-          .setCause(e)
+          .setCause(failure)
           .log("failed to answer a DNS question; this is a bug");
-      responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
-      return;
     }
+  }
+
+  private void reply(
+      Optional<Answer> found, Question question, PendingQuestion asked, Responder responder) {
+    // The cache may have seen a later state while this question was waiting.
+    cache.setVersion(asked.zone(), asked.caller(), asked.lastChange());
     if (found.isEmpty()) {
       recursion.answer(zone, asked.query(), question.name(), asked.message(), responder);
     } else {

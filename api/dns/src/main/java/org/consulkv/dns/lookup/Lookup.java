@@ -223,7 +223,7 @@ public final class Lookup {
 
   private Answer query(
       CatalogReader catalogReader, String nameOrId, Question question, InstanceAnswers instances) {
-    Optional<QueryExecutor.Result> found = queries.run(nameOrId, question.asker());
+    Optional<QueryExecutor.Result> found = queries.run(catalogReader, nameOrId, question.asker());
     if (found.isEmpty()) {
       return missing();
     }

@@ -5,12 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
 /// Executes prepared queries.
 public interface QueryExecutor {
   /// There are no prepared queries.
-  QueryExecutor NONE = (_, _) -> Optional.empty();
+  QueryExecutor NONE = (_, _, _) -> Optional.empty();
 
   /// The result of a prepared query.
   ///
@@ -25,7 +26,7 @@ public interface QueryExecutor {
 
   /// @param nameOrId in lower case
   /// @return empty if the query does not exist
-  Optional<Result> run(String nameOrId, InetAddress asker);
+  Optional<Result> run(CatalogReader catalog, String nameOrId, InetAddress asker);
 
   /// Executes the query in other datacenters if that is necessary, and returns an executor that has
   /// the result.

@@ -13,6 +13,8 @@ import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.junit.jupiter.api.Test;
@@ -138,7 +140,12 @@ class ServiceResponsesTest {
             true,
             "consul.",
             dns);
-    var change = catalog.server().operations().read(Caller.SYSTEM, new CatalogLookup.LastChange());
+    var change =
+        catalog
+            .server()
+            .gateway()
+            .read(Envelope.ofSystem(), new CatalogLookup.LastChange(), QueryOptions.STALE)
+            .join();
     Bytes response =
         responses
             .answer(

@@ -25,6 +25,7 @@ import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.rpc.SocketTransport;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,7 @@ class DnsListenerTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(String nameOrId, InetAddress asker) {
+          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
             List<Health> all = catalog.health("web");
             List<Health> found = available.get() ? all : List.of();
             return Optional.of(new Result("web", found, Optional.empty(), true));
@@ -131,16 +132,20 @@ class DnsListenerTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(String nameOrId, InetAddress asker) {
+          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
+            return web();
+          }
+
+          private Optional<Result> web() {
             List<Health> found = catalog.health("web");
             return Optional.of(new Result("web", found, Optional.empty(), false));
           }
 
           @Override
           public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
-            Optional<Result> found = run(nameOrId, asker);
+            Optional<Result> found = web();
             asked.complete(null);
-            return executed.thenApply(_ -> (_, _) -> found);
+            return executed.thenApply(_ -> (_, _, _) -> found);
           }
         });
     try (TestDnsListener other = new TestDnsListener(catalog, SocketTransport.best())) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.TestCatalog;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
@@ -131,7 +132,7 @@ class LookupTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(String nameOrId, InetAddress asker) {
+          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
             return nameOrId.equals("nearest.web")
                 ? Optional.of(
                     new Result(
@@ -154,7 +155,7 @@ class LookupTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(String nameOrId, InetAddress asker) {
+          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
             asked.add(nameOrId);
             return Optional.empty();
           }

@@ -9,6 +9,8 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /// [#bodyStream].
 final class ClientExchange implements Exchange {
   private static final Logger LOG = LoggerFactory.getLogger(ClientExchange.class);
+
+  private static final AttributeKey<CallerId> ADDRESS = AttributeKey.valueOf("consul.address");
 
   private final ExchangeChannel connection;
   private final boolean keepAlive;
@@ -66,6 +70,16 @@ final class ClientExchange implements Exchange {
   @Override
   public SocketAddress client() {
     return connection.channel().remoteAddress();
+  }
+
+  /// Formats the address once for each connection.
+  @Override
+  public CallerId address() {
+    Attribute<CallerId> known = connection.channel().attr(ADDRESS);
+    if (known.get() == null) {
+      known.set(Exchange.super.address());
+    }
+    return known.get();
   }
 
   @Override

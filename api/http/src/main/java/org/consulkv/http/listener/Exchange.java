@@ -3,7 +3,9 @@ package org.consulkv.http.listener;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
 
@@ -14,6 +16,12 @@ import org.consulkv.ports.rpc.RpcPeer;
 public interface Exchange {
   /// The address of the client that sent the request.
   SocketAddress client();
+
+  /// The IP address of the [#client]; its name is empty on a Unix socket.
+  default CallerId address() {
+    return CallerId.ofAddress(
+        client() instanceof InetSocketAddress socket ? AddressFormat.ip(socket.getAddress()) : "");
+  }
 
   /// The agent that forwarded the request. Unlike [#client], this server has verified it.
   default RpcPeer peer() {

@@ -1,7 +1,6 @@
 package org.consulkv.http.route;
 
 import io.netty.handler.codec.http.HttpHeaders;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -9,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.AddressFormat;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
@@ -293,12 +291,7 @@ public final class ApiRequest implements Admission {
 
   /// The client's IP address, also for a forwarded request; empty on a Unix socket.
   public String clientIp() {
-    if (origin != null) {
-      return origin.client();
-    }
-    return exchange().client() instanceof InetSocketAddress address
-        ? AddressFormat.ip(address.getAddress())
-        : "";
+    return origin != null ? origin.client() : exchange().address().name();
   }
 
   /// `System.nanoTime()` when the request arrived.

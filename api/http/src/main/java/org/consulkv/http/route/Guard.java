@@ -8,7 +8,7 @@ import org.consulkv.server.engine.permission.Resource;
 
 /// How a method of a route is authorized. Every method declares it, also if it needs nothing.
 ///
-/// Operations declare their own permission, which the executor enforces. A route needs a
+/// Operations declare their own permission, which the gateway enforces. A route needs a
 /// [#permission] only if it runs no operation, or to deny a request before its body is parsed.
 ///
 /// @param needs `permission` in the words of rules (`operator:read`), for the OpenAPI document;

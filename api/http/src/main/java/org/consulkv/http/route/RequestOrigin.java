@@ -70,7 +70,7 @@ public record RequestOrigin(
   public static CallerId addressOf(ApiRequest request) {
     Optional<RequestOrigin> origin = request.origin();
     return origin.isEmpty()
-        ? CallerId.ofAddress(request.clientIp())
+        ? request.exchange().address()
         : origin.get().address(request.exchange().peer());
   }
 

@@ -16,6 +16,7 @@ import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.WanAddresses;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
@@ -81,7 +82,9 @@ final class ServiceWatch {
   static CompletableFuture<Bytes> answer(Server server, Bytes request) {
     long index = ByteBuffer.wrap(request.toArray()).getLong();
     return RpcErrors.translateBlocking(
-        server.calls().await("", READ, index, MAX_WAIT, CallWorkers::execute),
+        server
+            .gateway()
+            .read(CallWorkers.envelope(""), READ, QueryOptions.STALE.blocking(index, MAX_WAIT)),
         found -> {
           List<Health> all = found.value();
           long deployed = all.stream().filter(it -> it.service().port() == NEW_PORT).count();

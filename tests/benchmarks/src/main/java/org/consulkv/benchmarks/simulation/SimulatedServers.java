@@ -10,12 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.RequestLimitConfig;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
-import org.consulkv.node.limit.RequestLimiter;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
@@ -89,14 +87,14 @@ final class SimulatedServers implements RpcClient {
             ClusterContext.of(members));
     Router router = SimulatedAgent.router(network, self, this, _ -> false, ALWAYS);
     var metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "", network.time, network.time);
-    var limiter = new RequestLimiter(() -> RequestLimitConfig.DEFAULT, network.time, metrics);
+
     var fences = new LeaderFences(() -> term, network.random);
     var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);
-    keyChecks.addTo(methods, limiter);
+    keyChecks.addTo(methods);
     var catalog =
         new ServerCatalogClient(
             server, router, methods.audit(), () -> "", fences, keyChecks.writer());
-    new CatalogRpcHandler(server, catalog, limiter).addTo(methods);
+    new CatalogRpcHandler(server, catalog).addTo(methods);
     methods.on(ServiceWatch.METHOD, request -> ServiceWatch.answer(server, request));
     for (int i = 0; i < Machine.SERVERS; i++) {
       open.add(new LinkedHashSet<>());

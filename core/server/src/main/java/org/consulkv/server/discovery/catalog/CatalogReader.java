@@ -38,6 +38,15 @@ public final class CatalogReader {
     this.watches = watches;
   }
 
+  /// A read inside a lookup that checks a token of its own, such as a prepared query.
+  public interface Part<T> {
+    T evaluate(Snapshot state);
+  }
+
+  public <T> T read(Part<T> part) {
+    return part.evaluate(snapshot);
+  }
+
   /// The index of the last change of anything that was read so far.
   long index() {
     return index;

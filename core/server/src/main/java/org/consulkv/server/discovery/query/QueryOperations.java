@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -170,25 +171,12 @@ public final class QueryOperations {
   /// As [Execute], in this datacenter only. Cannot block, and so finds no template with a regular
   /// expression.
   public record ExecuteLocally(PreparedQueries queries, String nameOrId, ExecuteOptions options)
-      implements Read<Optional<QueryResult>> {
+      implements CatalogReader.Part<Optional<QueryResult>> {
     @Override
-    public Permission permission(Context context) {
-      return Permission.NONE;
-    }
-
-    @Override
-    public ResultFilter<Optional<QueryResult>> filter() {
-      return ResultFilter.none();
-    }
-
-    @Override
-    public Indexed<Optional<QueryResult>> evaluate(ReadContext context) {
-      Snapshot state = context.snapshot();
-      return new Indexed<>(
-          state.index(),
-          PreparedQueries.needsRegex(state, nameOrId)
-              ? Optional.empty()
-              : queries.execute(state, nameOrId, options));
+    public Optional<QueryResult> evaluate(Snapshot state) {
+      return PreparedQueries.needsRegex(state, nameOrId)
+          ? Optional.empty()
+          : queries.execute(state, nameOrId, options);
     }
   }
 

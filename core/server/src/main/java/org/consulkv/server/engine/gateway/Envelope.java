@@ -5,6 +5,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.permission.Caller;
@@ -65,7 +66,21 @@ public final class Envelope {
     return new Envelope(secret, address, executor);
   }
 
-  /// For a further request of a caller that is authenticated, such as [Caller#SYSTEM].
+  /// For a call of another agent.
+  public static Envelope of(String secret, RpcPeer peer, Executor executor) {
+    return of(
+        secret,
+        peer.address().isEmpty() ? CallerId.SYSTEM : CallerId.ofAddress(peer.ip()),
+        executor);
+  }
+
+  /// For the agent's own work, which has all permissions. After a wait, it continues on whichever
+  /// thread has ended the wait, so it must be short.
+  public static Envelope ofSystem() {
+    return of(Caller.SYSTEM, Runnable::run);
+  }
+
+  /// For a further request of a caller that is authenticated.
   public static Envelope of(Caller caller, Executor executor) {
     Envelope envelope = new Envelope("", caller.id(), executor).auditedBy(caller.audit());
     envelope.known = caller;

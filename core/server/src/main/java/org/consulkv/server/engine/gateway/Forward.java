@@ -6,16 +6,24 @@ package org.consulkv.server.engine.gateway;
 /// Threading: called on the executor of the [Envelope], on which it also runs the callbacks.
 public interface Forward {
   /// Whether a server of the datacenter is known.
-  boolean knows(String datacenter);
+  default boolean knows(String datacenter) {
+    return false;
+  }
 
   /// Sends the request of a client agent to any server.
-  void toServer();
+  default void toServer() {
+    throw new IllegalStateException("the request cannot be sent to any server");
+  }
 
   /// Sends the request to any server of the datacenter that it names.
-  void toDatacenter(String datacenter);
+  default void toDatacenter(String datacenter) {
+    throw new IllegalStateException("the request cannot leave its datacenter");
+  }
 
   /// Addresses the request to the primary datacenter, and sends it there.
-  void toPrimary(String datacenter);
+  default void toPrimary(String datacenter) {
+    toDatacenter(datacenter);
+  }
 
   /// Sends the request to the leader, and waits for one if there is none.
   ///
@@ -25,7 +33,9 @@ public interface Forward {
   /// As [#toLeader], for a read that a healthy follower would answer itself.
   ///
   /// @param waits false to run `here` as soon as the first attempt has found no leader
-  void readFromLeader(boolean waits, Runnable here);
+  default void readFromLeader(boolean waits, Runnable here) {
+    toLeader(here);
+  }
 
   /// Repeats a request that has failed without effect, because there is no leader.
   ///

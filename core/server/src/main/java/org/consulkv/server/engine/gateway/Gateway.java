@@ -152,7 +152,12 @@ public final class Gateway {
   public <T> CompletableFuture<Indexed<T>> read(
       Envelope envelope, Read<T> read, QueryOptions options) {
     var result = new FutureReader<T>();
-    read(envelope, read, options, ResultEncoder.none(), result);
+    var request = new ReadRequest<>(this, envelope, read, options, ResultEncoder.none(), result);
+    serve(request);
+    if (!result.future.isDone()) {
+      // Otherwise a caller could queue any amount of work by cancelling reads at the barrier.
+      var _ = result.future.whenComplete((_, _) -> request.cancelled = true);
+    }
     return result.future;
   }
 
@@ -290,8 +295,9 @@ public final class Gateway {
     if (failure instanceof ApiException error && routing.reroutes(request, error, this)) {
       return;
     }
-    if (PermissionDeniedException.isDenial(failure)) {
-      request.envelope.audit.denied();
+    if (PermissionDeniedException.isDenial(failure)
+        && !(failure instanceof PermissionDeniedException)) {
+      request.envelope.audit.denied(); // the Caller has reported a missing permission
     }
     if (meter != null) {
       meter.failed(request.envelope, failure);

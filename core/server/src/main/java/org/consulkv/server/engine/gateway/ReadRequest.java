@@ -20,6 +20,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -135,9 +136,10 @@ final class ReadRequest<T, R> extends Request.Translated {
       id = caller.id();
       executor = request.envelope.executor;
       freshness = Objects.requireNonNull(request.freshness);
-      boolean hasToken = !caller.accessor().isEmpty();
-      this.request = hasToken ? request : null;
-      this.caller = hasToken ? caller : null;
+      boolean isAclDisabled =
+          caller.accessor().isEmpty() && caller.authorizer().equals(Authorizer.UNRESTRICTED);
+      this.request = isAclDisabled ? null : request;
+      this.caller = isAclDisabled ? null : caller;
     }
 
     void start(ParkedQuery started, ReadRequest<?, R> of) {

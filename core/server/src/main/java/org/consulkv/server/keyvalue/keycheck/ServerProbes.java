@@ -11,6 +11,8 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.state.Index;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: guarded by its own lock. Probers are closed on other threads, because that may block.
 public final class ServerProbes {
   private final CommandProposer writes;
+  private final ReadBarrier reads;
   private final Supplier<Snapshot> state;
   private final PeriodicTask task;
   private @Nullable Prober prober;
@@ -41,8 +44,10 @@ public final class ServerProbes {
     Runnable start(Term term);
   }
 
-  public ServerProbes(CommandProposer writes, Supplier<Snapshot> state, Timers timers) {
+  public ServerProbes(
+      CommandProposer writes, ReadBarrier reads, Supplier<Snapshot> state, Timers timers) {
     this.writes = writes;
+    this.reads = reads;
     this.state = state;
     task = new PeriodicTask("server_probes", timers, Backoff.EVERY_SECOND, this::awaitFirstCheck);
   }
@@ -116,6 +121,15 @@ public final class ServerProbes {
     /// Stores the results that change something. After the end of this leadership it drops them,
     /// even if the server leads again.
     public CompletableFuture<Void> report(List<CheckResult> results) {
+      // The barrier keeps the failures that a cut-off leader sees out of its log, from where a
+      // later
+      // election could commit them.
+      return reads
+          .barrier(Consistency.CONSISTENT)
+          .thenComposeAsync(_ -> store(results), Thread::startVirtualThread);
+    }
+
+    private CompletableFuture<Void> store(List<CheckResult> results) {
       List<CheckResult> changes =
           new KeyCheckOperations.Report(OwnCheck.SERVERS, results).changes(state.get());
       return current != this || changes.isEmpty()

@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.consulkv.server.engine.gateway.CallExecutor;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -22,7 +24,7 @@ import org.consulkv.state.configentry.ConfigQueries;
 /// barrier, so a replica never returns to an older state.
 ///
 /// @param worker hashes the entries
-public record ConfigReplicationSource(CallExecutor calls, Executor worker)
+public record ConfigReplicationSource(Gateway gateway, Executor worker)
     implements ConfigReplicator.Primary {
   /// How long a call waits for a change.
   public static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -42,11 +44,13 @@ public record ConfigReplicationSource(CallExecutor calls, Executor worker)
   public CompletableFuture<Indexed<Replicate>> changes(
       String token, Supplier<ConfigDigest> digest, boolean blocks) {
     var changes = new Changes(digest);
-    return calls
-        .read(token, Consistency.DEFAULT, changes, worker)
+    Envelope envelope = Envelope.of(token, RpcPeer.current(), worker);
+    return CompletableFuture.completedFuture(changes)
+        .thenComposeAsync(_ -> gateway.read(envelope, changes, QueryOptions.DEFAULT), worker)
         .thenCompose(now ->
             blocks && now.value().isEmpty()
-                ? calls.await(token, changes, now.index(), MAX_WAIT, worker)
+                ? gateway.read(
+                    envelope, changes, QueryOptions.STALE.blocking(now.index(), MAX_WAIT))
                 : CompletableFuture.completedFuture(now));
   }
 
@@ -64,6 +68,7 @@ public record ConfigReplicationSource(CallExecutor calls, Executor worker)
 
     @Override
     public Indexed<Replicate> evaluate(ReadContext context) {
+
       return ConfigQueries.all(context.snapshot(), context.watches())
           .map(_ -> digest.get().changesTo(context.snapshot()));
     }

@@ -7,19 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.gateway.CallExecutor;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.OperationExecutor;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
@@ -38,8 +37,7 @@ import org.consulkv.state.acl.AclQueries;
 /// Threading: thread-safe.
 ///
 /// @param worker hashes entries and compiles rules, which is too slow for a network thread
-public record ReplicationSource(
-    AclSettings settings, OperationExecutor operations, CallExecutor calls, Executor worker)
+public record ReplicationSource(AclSettings settings, Gateway gateway, Executor worker)
     implements PrimaryDatacenter {
   /// How long a call waits for a change.
   public static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -47,36 +45,34 @@ public record ReplicationSource(
   /// Fails unless the token may replicate anything. Lets callers refuse a request before they spend
   /// memory on its digest.
   public CompletableFuture<?> admit(String secret) {
-    return barrier().thenComposeAsync(_ -> read(secret, new LastChange()), worker);
+    return read(Envelope.of(secret, RpcPeer.current(), worker), new LastChange());
   }
 
   @Override
   public CompletableFuture<Changes> changes(ChangesRequest request) {
-    String secret = request.secret();
+    Envelope envelope = Envelope.of(request.secret(), RpcPeer.current(), worker);
     var compare = new Compare(request.replica(), request.withTokens());
-    return barrier()
-        .thenComposeAsync(_ -> read(secret, compare), worker)
+    return read(envelope, compare)
         .thenCompose(now ->
             request.blocks() && now.value().command().isEmpty()
-                ? calls
-                    .await(secret, new LastChange(), now.index(), MAX_WAIT, worker)
-                    .thenCompose(_ -> read(secret, compare))
+                ? gateway
+                    .read(
+                        envelope,
+                        new LastChange(),
+                        QueryOptions.STALE.blocking(now.index(), MAX_WAIT))
+                    .thenCompose(_ -> gateway.read(envelope, compare, QueryOptions.STALE))
                 : completedFuture(now))
         .thenApply(Indexed::value);
   }
 
   @Override
   public CompletableFuture<Optional<GlobalToken>> resolve(TokenRequest request) {
-    Caller caller = Caller.unauthenticated(AuditTrail.NONE);
-    return barrier()
-        .thenApplyAsync(_ -> operations.read(caller, new Resolve(request)).value(), worker);
+    return read(
+            Envelope.of("", RpcPeer.current(), worker).ignoringToken(true), new Resolve(request))
+        .thenApply(Indexed::value);
   }
 
-  private <T> CompletableFuture<Indexed<T>> read(String secret, Read<T> read) {
-    return calls.read(secret, Consistency.STALE, read, worker);
-  }
-
-  private CompletableFuture<Void> barrier() {
+  private <T> CompletableFuture<Indexed<T>> read(Envelope envelope, Read<T> read) {
     if (!settings.enabled() || settings.secondary().isPresent()) {
       return CompletableFuture.failedFuture(
           new ApiException(
@@ -85,7 +81,8 @@ public record ReplicationSource(
                   + settings.datacenter()
                   + "\" is not a primary datacenter with access control"));
     }
-    return operations.barrier(Consistency.DEFAULT);
+    return completedFuture(read)
+        .thenComposeAsync(_ -> gateway.read(envelope, read, QueryOptions.DEFAULT), worker);
   }
 
   private static Permission toReplicate(Access access) {
@@ -116,6 +113,7 @@ public record ReplicationSource(
 
     @Override
     public Indexed<Changes> evaluate(ReadContext context) {
+
       return new LastChange()
           .evaluate(context)
           .map(_ -> replica.changesTo(context.snapshot(), withTokens));
@@ -131,6 +129,7 @@ public record ReplicationSource(
 
     @Override
     public Indexed<Optional<GlobalToken>> evaluate(ReadContext context) {
+
       Clock clock = context.clock();
       return AclQueries.tokenBySecret(context.snapshot(), context.watches(), request.secret())
           .map(found ->

@@ -19,6 +19,7 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.Waiter;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
@@ -180,9 +181,9 @@ class SnapshotOperationsTest {
 
     var restore =
         node.server
-            .operations()
-            .run(
-                caller,
+            .gateway()
+            .execute(
+                Envelope.of(caller, Runnable::run),
                 new SnapshotOperations.Restore(
                     node.server.capabilities().snapshots(), in, spool, false));
 

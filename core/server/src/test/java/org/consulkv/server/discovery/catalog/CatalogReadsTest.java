@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Read;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
@@ -47,7 +48,8 @@ class CatalogReadsTest {
   private <R> void compare(Read<R> question) {
     Snapshot snapshot = server.store.snapshot();
     Object version = question.version(snapshot);
-    Indexed<R> answer = server.server.operations().read(Caller.SYSTEM, question);
+    Indexed<R> answer =
+        server.server.gateway().read(Envelope.ofSystem(), question, QueryOptions.STALE).join();
     Seen before = seen.get(question);
     if (before != null && before.version() == version) {
       assertThat(answer.index()).as("index of %s", question).isEqualTo(before.index());

@@ -1,7 +1,6 @@
 package org.consulkv.server.discovery.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +68,7 @@ class CatalogWritesTest {
   void registrationChangesNothingIfAPartOfItIsRefused() {
     Check check = Check.of("elsewhere", "c", "c", "passing");
     var register = new Register(NODE, false, Optional.empty(), List.of(check));
-    assertThatThrownBy(() -> change(register)).isInstanceOf(ApiException.class);
+    assertThat(change(register).exceptionNow()).isInstanceOf(ApiException.class);
     assertThat(node()).isEmpty();
   }
 
@@ -79,7 +78,7 @@ class CatalogWritesTest {
     change(new Deregister("web", "", "")).join();
     change(new Deregister("web", "", "")).join();
     assertThat(node()).isEmpty();
-    assertThatThrownBy(() -> change(new Deregister("", "s", ""))).hasMessage("Must provide node");
+    assertThat(change(new Deregister("", "s", "")).exceptionNow()).hasMessage("Must provide node");
   }
 
   private CompletableFuture<Void> change(CatalogCommand request) {
@@ -88,7 +87,7 @@ class CatalogWritesTest {
 
   private void refused(Register register, String why) {
     long index = server.store.snapshot().index();
-    assertThatThrownBy(() -> change(register)).isInstanceOf(ApiException.class).hasMessage(why);
+    assertThat(change(register).exceptionNow()).isInstanceOf(ApiException.class).hasMessage(why);
     assertThat(server.store.snapshot().index()).isEqualTo(index);
   }
 

@@ -13,6 +13,7 @@ import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ProbePermissions;
@@ -116,9 +117,9 @@ class ChangedOwnerTest {
   private CompletableFuture<Void> change(CatalogCommand request) {
     return server
         .server
-        .operations()
-        .run(
-            Caller.of(() -> ResolvedToken.of(WEB), AuditTrail.NONE),
+        .gateway()
+        .execute(
+            Envelope.of(Caller.of(() -> ResolvedToken.of(WEB), AuditTrail.NONE), Runnable::run),
             new Action<Void>() {
               @Override
               public Permission permission(Context context) {

@@ -105,6 +105,7 @@ class QueryValidatorTest {
   private void refused(
       String name, ServiceQuery target, String ttl, Template template, String message) {
     assertThatThrownBy(() -> create(name, target, ttl, template))
+        .cause()
         .isInstanceOf(ApiException.class)
         .hasMessageEndingWith("Invalid prepared query: " + message);
   }

@@ -6,6 +6,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -57,8 +58,11 @@ class RenamedQueryTest {
         };
     var deleted =
         one.server
-            .operations()
-            .run(Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE), deleteDuringRename);
+            .gateway()
+            .execute(
+                Envelope.of(
+                    Caller.of(() -> ResolvedToken.of(rules), AuditTrail.NONE), Runnable::run),
+                deleteDuringRename);
     assertThatThrownBy(deleted::join).hasCauseInstanceOf(PermissionDeniedException.class);
   }
 }

@@ -21,13 +21,13 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.membership.FakeClusterMembers;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.ChecksumReport;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.engine.peer.ServerClient;
 import org.consulkv.server.engine.peer.ServerReport;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Command;
@@ -167,9 +167,9 @@ class StateUpgradeTest {
   private static void restore(Server server, ByteArrayOutputStream archive, Path spool) {
     var in = new ByteArrayInputStream(archive.toByteArray());
     server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new SnapshotOperations.Restore(server.capabilities().snapshots(), in, spool, false))
         .join();
   }

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
@@ -33,8 +35,8 @@ class KeyCheckOperationsTest {
     var read = new KeyCheckOperations.Assigned(BoundKeys.NODE, digest, from);
     return keys.node
         .server
-        .calls()
-        .await(Caller.SYSTEM, read, keys.index(), MINUTE, Runnable::run)
+        .gateway()
+        .read(Envelope.ofSystem(), read, QueryOptions.STALE.blocking(keys.index(), MINUTE))
         .thenApply(Indexed::value);
   }
 
@@ -49,7 +51,14 @@ class KeyCheckOperationsTest {
     Caller agent = Caller.of(() -> ResolvedToken.of(Authorizer.of(rules, false)), AuditTrail.NONE);
     var read = new KeyCheckOperations.Assigned(BoundKeys.NODE, 0, "");
 
-    assertThat(keys.node.server.operations().read(agent, read).value().checks())
+    assertThat(
+            keys.node
+                .server
+                .gateway()
+                .read(Envelope.of(agent, Runnable::run), read, QueryOptions.STALE)
+                .join()
+                .value()
+                .checks())
         .extracting(Assignment::key)
         .containsExactlyInAnyOrder("open", "");
   }

@@ -20,7 +20,11 @@ class ServerProbesTest {
     String id = keys.bound("k").ownId();
     List<ServerProbes.Term> terms = new ArrayList<>();
     var probes =
-        new ServerProbes(keys.node.server.writes(), keys.node.store::snapshot, new VirtualTime());
+        new ServerProbes(
+            keys.node.server.writes(),
+            keys.node.server.reads(),
+            keys.node.store::snapshot,
+            new VirtualTime());
     probes.runWith(term -> {
       terms.add(term);
       return () -> {};

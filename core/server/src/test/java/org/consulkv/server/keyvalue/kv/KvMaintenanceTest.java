@@ -10,7 +10,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.history.HistoryQueries;
@@ -40,9 +40,9 @@ class KvMaintenanceTest {
 
   private void put(String key, Duration ttl) {
     node.server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new KvWrites.Put(
                 node.server.capabilities().lockDelays(),
                 new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0),
@@ -58,9 +58,9 @@ class KvMaintenanceTest {
     Duration ttl = Duration.ofMillis(1 + gen.below(20_000));
     first
         .server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new KvWrites.Put(
                 node.server.capabilities().lockDelays(),
                 new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0),
@@ -212,13 +212,16 @@ class KvMaintenanceTest {
     node.put("permanent", "1");
     var point = HistoryPoint.ofIndex(node.store.snapshot().index());
     node.put("overwritten", "2");
-    node.server.operations().run(Caller.SYSTEM, new KvWrites.Delete(Key.of("tree/"), true)).join();
+    node.server
+        .gateway()
+        .execute(Envelope.ofSystem(), new KvWrites.Delete(Key.of("tree/"), true))
+        .join();
     put("permanent", ttl);
     node.time.advance(Duration.ofHours(1));
 
     node.server
-        .operations()
-        .run(Caller.SYSTEM, new KvWrites.Rollback(Key.of(""), true, point, 0))
+        .gateway()
+        .execute(Envelope.ofSystem(), new KvWrites.Rollback(Key.of(""), true, point, 0))
         .join();
 
     node.time.advance(ttl.minusNanos(1));

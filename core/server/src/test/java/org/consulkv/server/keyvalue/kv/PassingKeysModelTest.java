@@ -16,8 +16,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.TestServer;
-import org.consulkv.server.engine.blocking.Waiter;
+import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
@@ -129,11 +134,11 @@ class PassingKeysModelTest {
   }
 
   private static <T> Indexed<T> read(TestServer node, Read<T> read) {
-    return node.server.operations().read(Caller.SYSTEM, read);
+    return node.server.gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE).join();
   }
 
   /// Repeats a blocking query, and checks that it was woken whenever the result has changed.
-  private static final class Follower<T> implements Waiter<T> {
+  private static final class Follower<T> implements Reader<T> {
     private final TestServer node;
     private final Read<T> read;
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -154,8 +159,14 @@ class PassingKeysModelTest {
       while (true) {
         if (!waits) {
           waits = true;
-          var _ =
-              node.server.operations().prepare(Caller.SYSTEM, read).await(last.index(), 1, this);
+          node.server
+              .gateway()
+              .read(
+                  Envelope.of(Caller.SYSTEM, executor),
+                  read,
+                  QueryOptions.STALE.blocking(last.index(), Duration.ofDays(365)),
+                  ResultEncoder.none(),
+                  this);
           continue;
         }
         Runnable task = tasks.poll(last.value().equals(current.value()) ? 0 : 30, TimeUnit.SECONDS);
@@ -169,12 +180,10 @@ class PassingKeysModelTest {
     }
 
     @Override
-    public Executor executor() {
-      return executor;
-    }
+    public void waiting(ParkedQuery wait) {}
 
     @Override
-    public void answer(Indexed<T> result) {
+    public void answer(Indexed<T> result, Freshness freshness) {
       last = result;
       waits = false;
     }

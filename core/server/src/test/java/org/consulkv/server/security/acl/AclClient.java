@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.security.acl.PolicyOperations.NewPolicy;
 import org.consulkv.server.security.acl.RoleOperations.NewRole;
 import org.consulkv.server.security.login.AuthMethodOperations;
@@ -20,7 +20,8 @@ import org.consulkv.state.acl.Token;
 /// Runs the writes of access control with all permissions. Every refusal fails the future.
 record AclClient(Server server) {
   private <R> CompletableFuture<R> run(Action<R> action) {
-    return completedFuture(action).thenCompose(it -> server.operations().run(Caller.SYSTEM, it));
+    return completedFuture(action)
+        .thenCompose(it -> server.gateway().execute(Envelope.ofSystem(), it));
   }
 
   private CompletableFuture<Token> token(AclWrite<TokenView> write) {

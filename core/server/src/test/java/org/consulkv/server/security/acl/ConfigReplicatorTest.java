@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.consulkv.server.Server;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.server.mesh.configentry.ConfigReplicationSource;
 import org.consulkv.server.mesh.configentry.ConfigReplicator;
@@ -23,7 +23,7 @@ class ConfigReplicatorTest {
   private final ConfigReplicator replicator =
       new ConfigReplicator(
           servers.secondary.localReplica(),
-          new ConfigReplicationSource(servers.primary.calls(), Runnable::run),
+          new ConfigReplicationSource(servers.primary.gateway(), Runnable::run),
           () -> servers.replicationToken,
           servers.time,
           Runnable::run);
@@ -31,9 +31,9 @@ class ConfigReplicatorTest {
   private static void put(Server server, String kind, String name, String protocol) {
     Fields data = Fields.NONE.with("Name", new Text(name)).with("Protocol", new Text(protocol));
     server
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new ConfigOperations.Put(ConfigEntry.of(kind, name, data), OptionalLong.empty()))
         .join();
   }
@@ -71,8 +71,8 @@ class ConfigReplicatorTest {
     assertThat(servers.secondary.reads().snapshot().index()).isEqualTo(index);
     servers
         .primary
-        .operations()
-        .run(Caller.SYSTEM, new ConfigOperations.Delete("service-defaults", "größe"))
+        .gateway()
+        .execute(Envelope.ofSystem(), new ConfigOperations.Delete("service-defaults", "größe"))
         .join();
     assertEqualAfterSeconds(1);
   }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.kv.Key;
@@ -32,9 +32,9 @@ class PrimaryTokenCacheTest {
     String secret = servers.token(READ).secret();
     servers
         .secondary
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new KvWrites.Put(
                 servers.secondary.capabilities().lockDelays(),
                 new KvCommand.Set(Key.of("before"), Bytes.EMPTY, 0)))
@@ -43,9 +43,9 @@ class PrimaryTokenCacheTest {
     servers.access(secret);
     servers
         .secondary
-        .operations()
-        .run(
-            Caller.SYSTEM,
+        .gateway()
+        .execute(
+            Envelope.ofSystem(),
             new KvWrites.Put(
                 servers.secondary.capabilities().lockDelays(),
                 new KvCommand.Set(Key.of("after"), Bytes.EMPTY, 0)))

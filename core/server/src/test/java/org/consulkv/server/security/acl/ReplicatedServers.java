@@ -43,9 +43,7 @@ final class ReplicatedServers implements PrimaryDatacenter {
 
   ReplicatedServers(boolean replicatesTokens, String downPolicy) {
     primary = start(new AclSettings(true, false, "dc1", ROOT));
-    source =
-        new ReplicationSource(
-            primary.config().acl(), primary.operations(), primary.calls(), Runnable::run);
+    source = new ReplicationSource(primary.config().acl(), primary.gateway(), Runnable::run);
     settings =
         new AclSettings(
             true,

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -23,9 +26,10 @@ import org.consulkv.server.engine.permission.Rule;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
-class CallExecutorTest {
+class ReadRequestTest {
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   private final TestServer node = new TestServer();
@@ -96,12 +100,93 @@ class CallExecutorTest {
     assertThat(await().exceptionNow()).isInstanceOf(PermissionDeniedException.class);
   }
 
+  @Test
+  void endsTheWaitWhenThePermissionsChange() {
+    var waiting = awaitWithWatchedToken();
+
+    rules.set(reading("a"));
+    node.put("token", "changed");
+
+    assertThat(waiting.resultNow().value()).containsExactly("a");
+  }
+
+  @Test
+  void keepsWaitingIfAChangeOfTheTokenLeavesItsPermissions() {
+    var waiting = awaitWithWatchedToken();
+
+    node.put("token", "changed");
+    assertThat(waiting).isNotDone();
+
+    rules.set(reading("b"));
+    node.put("token", "revoked");
+    assertThat(waiting.exceptionNow()).isInstanceOf(PermissionDeniedException.class);
+  }
+
+  @Test
+  void waitsAtTheBarrierBeforeItBlocks() {
+    node.log.lead(false);
+    var waiting =
+        node.server
+            .gateway()
+            .read(Envelope.ofSystem(), new Existing(), QueryOptions.DEFAULT.blocking(0, MAX_WAIT));
+    assertThat(waiting).isNotDone();
+
+    node.log.lead(true);
+    node.time.advance(Duration.ofSeconds(1));
+    assertThat(waiting).isCompleted();
+  }
+
+  @Test
+  void dropsAReadThatIsCancelledAtTheBarrier() {
+    var authentications = new AtomicInteger();
+    Caller caller =
+        Caller.of(
+            () -> {
+              authentications.incrementAndGet();
+              return ResolvedToken.of(rules.get());
+            },
+            AuditTrail.NONE);
+    node.log.lead(false);
+    node.server
+        .gateway()
+        .read(Envelope.of(caller, Runnable::run), new Existing(), QueryOptions.DEFAULT)
+        .cancel(false);
+    int before = authentications.get();
+
+    node.log.lead(true);
+    node.time.advance(Duration.ofSeconds(1));
+
+    assertThat(authentications).hasValue(before);
+  }
+
+  /// The key `token` stands for the rows that the caller's token is made of.
+  private CompletableFuture<Indexed<List<String>>> awaitWithWatchedToken() {
+    node.put("token", "created");
+    Caller caller =
+        Caller.of(
+            () -> {
+              var watches = new WatchSet();
+              var _ = KvQueries.get(node.store.snapshot(), watches, Key.of("token"));
+              return new ResolvedToken(Optional.empty(), rules.get(), watches);
+            },
+            AuditTrail.NONE);
+    return node.server
+        .gateway()
+        .read(
+            Envelope.of(caller, Runnable::run),
+            new Existing(),
+            QueryOptions.DEFAULT.blocking(node.store.snapshot().index(), MAX_WAIT));
+  }
+
   private CompletableFuture<Indexed<List<String>>> await() {
     node.put("a", "1");
     Caller caller = Caller.of(() -> ResolvedToken.of(rules.get()), AuditTrail.NONE);
     return node.server
-        .calls()
-        .await(caller, new Existing(), node.store.snapshot().index(), MAX_WAIT, Runnable::run);
+        .gateway()
+        .read(
+            Envelope.of(caller, Runnable::run),
+            new Existing(),
+            QueryOptions.STALE.blocking(node.store.snapshot().index(), MAX_WAIT));
   }
 
   private static Authorizer reading(String... keys) {

@@ -1,7 +1,6 @@
-package org.consulkv.server.engine.operation;
+package org.consulkv.server.engine.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,11 +10,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
@@ -38,13 +43,14 @@ import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.session.SessionOutcome;
 import org.consulkv.state.store.CommandCodec;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class OperationExecutorTest {
+class GatewayTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final TestServer node = new TestServer();
-  private final OperationExecutor executor = node.server.operations();
+  private final Gateway gateway = node.server.gateway();
   private final List<String> audited = new ArrayList<>();
 
   private final AuditTrail audit =
@@ -67,6 +73,14 @@ class OperationExecutorTest {
 
   private Caller caller(String prefix, Access access) {
     return Caller.of(() -> token(prefix, access), audit);
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<R> run(Caller caller, Action<R> action) {
+    return gateway.execute(Envelope.of(caller, Runnable::run), action);
+  }
+
+  private <T> CompletableFuture<Indexed<T>> read(Caller caller, Read<T> read) {
+    return gateway.read(Envelope.of(caller, Runnable::run), read, QueryOptions.DEFAULT);
   }
 
   private record Touch(String key, boolean current) implements Action<String> {
@@ -100,28 +114,27 @@ class OperationExecutorTest {
 
   @Test
   void runsAndAuditsAPermittedAction() {
-    assertThat(executor.run(caller("a/", Access.WRITE), new Touch("a/1", false)))
+    assertThat(run(caller("a/", Access.WRITE), new Touch("a/1", false)))
         .isCompletedWithValue("a/1");
     assertThat(audited).containsExactly("key:a/1");
   }
 
   @Test
   void namesWhatIsMissingAndChangesNothing() {
-    long index = executor.index();
-    assertThatThrownBy(
-            () -> executor.run(caller("a/", Access.READ), new Touch("a/1", false)).join())
+    long index = node.server.replica().index();
+    assertThat(run(caller("a/", Access.READ), new Touch("a/1", false)).exceptionNow())
         .isInstanceOfSatisfying(
             PermissionDeniedException.class,
             denied ->
                 assertThat(denied.getMessage())
                     .endsWith("lacks permission 'key:write' on \"a/1\""));
-    assertThat(executor.index()).isEqualTo(index);
+    assertThat(node.server.replica().index()).isEqualTo(index);
     assertThat(audited).containsExactly("key:a/1", "denied");
   }
 
   @Test
   void validatesBeforeItAuthorizes() {
-    assertThatThrownBy(() -> executor.run(caller("a/", Access.READ), new Touch("", false)).join())
+    assertThat(run(caller("a/", Access.READ), new Touch("", false)).exceptionNow())
         .hasMessage("no key");
   }
 
@@ -129,8 +142,7 @@ class OperationExecutorTest {
   void resolvesTheTokenAgainAfterWaitingForTheCurrentState() {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     node.log.lead(false);
-    CompletableFuture<String> result =
-        executor.run(Caller.of(token::get, audit), new Touch("a/1", true));
+    CompletableFuture<String> result = run(Caller.of(token::get, audit), new Touch("a/1", true));
     assertThat(result).isNotDone();
 
     token.set(token("b/", Access.WRITE));
@@ -150,7 +162,7 @@ class OperationExecutorTest {
             ConfigEntry.of(ConfigEntry.SERVICE_DEFAULTS, "web", ConfigValue.Fields.NONE),
             OptionalLong.empty());
 
-    assertThatThrownBy(() -> executor.run(caller("a/", Access.WRITE), put).getNow(null))
+    assertThat(run(caller("a/", Access.WRITE), put).exceptionNow())
         .isInstanceOf(PermissionDeniedException.class);
     assertThat(audited).containsExactly("service-defaults:web", "denied");
   }
@@ -175,7 +187,7 @@ class OperationExecutorTest {
   @Test
   void runsNoActionOnTheThreadThatEndsTheWaitForTheCurrentState() {
     node.log.lead(false);
-    CompletableFuture<Thread> thread = executor.run(Caller.SYSTEM, new FindThread());
+    CompletableFuture<Thread> thread = run(Caller.SYSTEM, new FindThread());
 
     node.log.lead(true);
     node.time.advance(Duration.ofSeconds(1));
@@ -186,7 +198,7 @@ class OperationExecutorTest {
   void filtersTheResultOfARead() {
     var _ = node.put("a/1", "");
     var _ = node.put("b/1", "");
-    assertThat(executor.read(caller("a/", Access.READ), new KvReads.Entries(Key.of(""))).value())
+    assertThat(read(caller("a/", Access.READ), new KvReads.Entries(Key.of(""))).join().value())
         .extracting(entry -> entry.key().text())
         .containsExactly("a/1");
   }
@@ -194,12 +206,24 @@ class OperationExecutorTest {
   @Test
   void sharesAReadOnlyBetweenCallersThatGetTheSameResult() {
     var read = new KvReads.Entries(Key.of(""));
-    assertThat(executor.prepare(caller("", Access.READ), read))
-        .isEqualTo(executor.prepare(Caller.SYSTEM, read));
-    assertThat(executor.prepare(caller("a/", Access.READ), read))
-        .isEqualTo(executor.prepare(caller("a/", Access.READ), read))
-        .isNotEqualTo(executor.prepare(caller("b/", Access.READ), read))
-        .isNotEqualTo(executor.prepare(Caller.SYSTEM, read));
+    QueryOptions blocking =
+        QueryOptions.DEFAULT.blocking(node.store.snapshot().index() + 1, TIMEOUT);
+
+    List<Integer> groups =
+        Stream.of(
+                Caller.SYSTEM,
+                caller("", Access.READ),
+                caller("a/", Access.READ),
+                caller("a/", Access.READ),
+                caller("b/", Access.READ))
+            .map(caller -> {
+              assertThat(gateway.read(Envelope.of(caller, Runnable::run), read, blocking))
+                  .isNotDone();
+              return node.server.blockingQueries().groups();
+            })
+            .toList();
+
+    assertThat(groups).containsExactly(1, 1, 2, 2, 3);
   }
 
   private record Unfiltered() implements Read<Boolean> {
@@ -221,7 +245,7 @@ class OperationExecutorTest {
 
   @Test
   void givesNoPermissionsToAReadThatAllCallersShare() {
-    assertThatThrownBy(() -> executor.read(caller("a/", Access.READ), new Unfiltered()))
+    assertThat(read(caller("a/", Access.READ), new Unfiltered()).exceptionNow())
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -230,7 +254,7 @@ class OperationExecutorTest {
     var id = new SessionId(new UUID(1, 2));
     node.log.lead(false);
     CompletableFuture<Void> destroyed =
-        executor.run(
+        run(
             caller("a/", Access.WRITE),
             new SessionOperations.Destroy(node.server.capabilities().sessions(), id.text()));
 
@@ -256,5 +280,78 @@ class OperationExecutorTest {
         .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(PermissionDeniedException.class);
+  }
+
+  /// Records where the gateway sends a request.
+  private static final class Destinations implements Forward {
+    final List<String> chosen = new ArrayList<>();
+    Runnable comeBack = () -> {};
+
+    @Override
+    public boolean knows(String datacenter) {
+      return datacenter.equals("dc2");
+    }
+
+    @Override
+    public void toDatacenter(String datacenter) {
+      chosen.add(datacenter);
+    }
+
+    @Override
+    public void toLeader(Runnable here) {
+      chosen.add("leader");
+      comeBack = here;
+    }
+
+    @Override
+    public boolean retry(Runnable here) {
+      return false;
+    }
+  }
+
+  @Test
+  void sendsAWriteToTheLeaderAndRunsItIfThisServerIsElected() {
+    var forward = new Destinations();
+    node.log.lead(false);
+
+    CompletableFuture<String> result =
+        gateway.execute(Envelope.ofSystem().forwardedBy(forward), new Touch("a", false));
+    assertThat(forward.chosen).containsExactly("leader");
+    assertThat(result).isNotDone();
+
+    node.log.lead(true);
+    forward.comeBack.run();
+    assertThat(result).isCompletedWithValue("a");
+  }
+
+  @Test
+  void answersAStaleReadOnAFollower() {
+    var forward = new Destinations();
+    node.log.lead(false);
+
+    assertThat(
+            gateway.read(
+                Envelope.ofSystem().forwardedBy(forward),
+                new KvReads.Entries(Key.of("")),
+                QueryOptions.STALE))
+        .isCompleted();
+    assertThat(forward.chosen).isEmpty();
+  }
+
+  @Test
+  void forwardsToAKnownDatacenterBeforeItValidates() {
+    var forward = new Destinations();
+
+    var known =
+        gateway.execute(
+            Envelope.ofSystem().forwardedBy(forward).addressedTo("dc2"), new Touch("", false));
+    var unknown =
+        gateway.execute(
+            Envelope.ofSystem().forwardedBy(forward).addressedTo("dc3"), new Touch("a", false));
+
+    assertThat(forward.chosen).containsExactly("dc2");
+    assertThat(known).isNotDone();
+    assertThat(unknown.exceptionNow()).hasMessage("No path to datacenter");
+    assertThat(node.get("a")).isEmpty();
   }
 }
