@@ -84,6 +84,20 @@ class CustomChecksTest {
         """);
   }
 
+  @Test
+  void reportsDecisionsByTheTextOfAnError() throws IOException {
+    assertReportsMarkedLines(
+        "DecisionByErrorText",
+        """
+        Exception error = new Exception(name);
+        String text = "error: " + error.getMessage();
+        if (name.startsWith("a")) return error.getMessage().length();
+        if (error.getMessage().startsWith("ACL")) return 1; // violation
+        if ("ACL not found".equals(error.getMessage())) return 2; // violation
+        if (text.contains("leader")) return 3; // violation
+        """);
+  }
+
   private void assertReportsMarkedLines(String check, String statements) throws IOException {
     Path source = Files.createDirectories(directory.resolve("src/main")).resolve("Sample.java");
     Files.writeString(

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Front ends only translate: they cannot evaluate ACL rules, and reach the state and the log only
-/// through the executor of operations. Class names are without `org.consulkv.`.
+/// through the gateway. So they cannot wait at the barrier either. Class names are without
+/// `org.consulkv.`.
 class OperationsTest {
   private static final String ROOT = "org.consulkv.";
 
@@ -45,6 +46,8 @@ class OperationsTest {
 
   private static final Map<String, String> MAY_USE_STATE =
       Map.of(
+          "node.CatchUpGate",
+          "refuses the calls of agents until the server has caught up",
           "node.ServerNode",
           "assembles a server from its store and its log",
           "node.connect.ServiceIdentities",
@@ -70,8 +73,8 @@ class OperationsTest {
           "waits for its own registration",
           "embedded.EmbeddedCluster",
           "controls its servers for the program that embeds them",
-          "http.route.ApiRequest",
-          "authenticates requests while access control is disabled",
+          "node.sync.ServerCatalogClient",
+          "lets the gateway route the changes of the server's own agent",
           "node.ServerNode",
           "creates the configuration entries of its own configuration",
           "node.acl.Authenticator",
@@ -93,7 +96,6 @@ class OperationsTest {
           "node.takeover", "reports and retires a server that replaces those of Consul",
           "node.diagnostics", "examines a server, and the tokens of the agent",
           "node.local", "resolves aliases of local checks",
-          "node.sync", "refuses a large change before it is decoded",
           "node.tls", "refuses a request for a certificate before it checks its names");
 
   private static final Map<String, String> MAY_PROPOSE =
@@ -162,8 +164,9 @@ class OperationsTest {
             accesses(
                 type,
                 target ->
-                    name(target.getOwner()).equals("server.engine.permission.Caller")
-                        && Set.of("SYSTEM", "unrestricted", "of").contains(target.getName())));
+                    target.getName().equals("ofSystem")
+                        || (name(target.getOwner()).equals("server.engine.permission.Caller")
+                            && Set.of("SYSTEM", "unrestricted", "of").contains(target.getName()))));
   }
 
   /// A capability that knew the assembly could reach all others without declaring it.

@@ -14,8 +14,7 @@ import org.consulkv.node.acl.AclCalls.Resolution;
 import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResolvedToken;
@@ -133,12 +132,12 @@ public final class RemoteTokens implements TokenSource {
     @Override
     public Optional<ResolvedToken> recent(String secret) {
       if (secret.length() > AclResolver.MAX_SECRET_LENGTH) {
-        throw notFound();
+        throw new UnknownTokenException();
       }
       synchronized (RemoteTokens.this) {
         Known token = lookUp(secret);
         return Optional.ofNullable(token != null && isFresh(token) ? token.answer : null)
-            .map(answer -> answer.token().orElseThrow(RemoteTokens::notFound));
+            .map(answer -> answer.token().orElseThrow(UnknownTokenException::new));
       }
     }
 
@@ -157,7 +156,7 @@ public final class RemoteTokens implements TokenSource {
     synchronized (this) {
       Known token = lookUp(secret);
       if (token == null) {
-        throw notFound();
+        throw new UnknownTokenException();
       }
       if (isFresh(token)) {
         answer = token.answer;
@@ -170,12 +169,12 @@ public final class RemoteTokens implements TokenSource {
       }
     }
     if (answer == null) {
-      throw notFound(); // so that a server is asked
+      throw new UnknownTokenException(); // so that a server is asked
     }
     if (downPolicy.equals("async-cache")) {
       refreshIfOld(secret);
     }
-    return answer.token().orElseThrow(RemoteTokens::notFound);
+    return answer.token().orElseThrow(UnknownTokenException::new);
   }
 
   /// Returns the entry of a secret, in which an expired token does not exist.
@@ -315,9 +314,5 @@ public final class RemoteTokens implements TokenSource {
     } catch (IOException _) {
       return ALLOWS_NOTHING;
     }
-  }
-
-  private static ApiException notFound() {
-    return new ApiException(ErrorKind.FORBIDDEN, AclResolver.NOT_FOUND);
   }
 }

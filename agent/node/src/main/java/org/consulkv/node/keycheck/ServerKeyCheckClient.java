@@ -273,7 +273,7 @@ public final class ServerKeyCheckClient implements KeyCheckClient.OfNode {
         arrival,
         router,
         batch.onlyLeader() ? null : () -> RemoteKeyCheckClient.call(router, method, forwarded),
-        answer -> RemoteKeyCheckClient.fenceOf(batch, answer),
+        answer -> CompletableFuture.completedFuture(RemoteKeyCheckClient.fenceOf(batch, answer)),
         () -> here(batch, () -> server.gateway().execute(caller, operation(batch))));
   }
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.consulkv.node.diagnostics.ServerLinks;
 import org.consulkv.node.load.LoadCalls.CallersQuery;
 import org.consulkv.node.load.LoadCalls.ServerCallers;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -63,7 +64,9 @@ public record ClusterLoad(String node, Optional<Server> server, ServerLinks link
   }
 
   private static CompletableFuture<List<CallerRates>> callers(Server server, String token) {
-    return server.calls().run(token, new LoadOperations.Callers(server.load()));
+    return server
+        .gateway()
+        .execute(CallWorkers.envelope(token), new LoadOperations.Callers(server.load()));
   }
 
   private static Report sum(Stream<Answer> answers) {

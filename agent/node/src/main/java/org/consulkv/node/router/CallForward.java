@@ -21,10 +21,12 @@ public final class CallForward<T extends @Nullable Object> implements Forward {
   private final CompletableFuture<T> result = new CompletableFuture<>();
   private final Router router;
   private final @Nullable Supplier<RoutedCall> call;
-  private final Function<Bytes, T> decode;
+  private final Function<Bytes, CompletableFuture<T>> decode;
 
   private CallForward(
-      Router router, @Nullable Supplier<RoutedCall> call, Function<Bytes, T> decode) {
+      Router router,
+      @Nullable Supplier<RoutedCall> call,
+      Function<Bytes, CompletableFuture<T>> decode) {
     this.router = router;
     this.call = call;
     this.decode = decode;
@@ -40,7 +42,7 @@ public final class CallForward<T extends @Nullable Object> implements Forward {
       Envelope envelope,
       Router router,
       @Nullable Supplier<RoutedCall> call,
-      Function<Bytes, T> decode,
+      Function<Bytes, CompletableFuture<T>> decode,
       Supplier<CompletableFuture<T>> here) {
     var forward = new CallForward<>(router, call, decode);
     gateway.admit(
@@ -72,8 +74,8 @@ public final class CallForward<T extends @Nullable Object> implements Forward {
     var _ =
         router
             .toLeader(call.get())
-            .thenAccept(answer ->
-                answer.ifPresentOrElse(bytes -> result.complete(decode.apply(bytes)), here))
+            .thenAccept(
+                answer -> answer.ifPresentOrElse(bytes -> complete(decode.apply(bytes)), here))
             .exceptionally(failure -> {
               result.completeExceptionally(failure);
               return null;

@@ -11,6 +11,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -33,6 +34,13 @@ public final class RpcErrors {
       result.beginWait();
     }
     return translated(query.thenApplyAsync(encode, CallWorkers.of(RpcPeer.current())), result);
+  }
+
+  /// Whether a server has refused a call because of its token. The format of calls has only the
+  /// text for this reason.
+  public static boolean isUnknownToken(Throwable failure) {
+    return String.valueOf(AsyncErrors.cause(failure).getMessage())
+        .endsWith(UnknownTokenException.PHRASE);
   }
 
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {

@@ -22,7 +22,6 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
-import org.jspecify.annotations.Nullable;
 
 /// Accesses the catalog of a cluster from one of its servers: reads are local unless it is sick,
 /// changes go to the leader.
@@ -141,15 +140,14 @@ public final class ServerCatalogClient implements CatalogClient {
       long fence,
       boolean onlyHere,
       Supplier<CompletableFuture<Void>> here) {
-    return CallForward.<@Nullable Void>onLeader(
+    return CallForward.onLeader(
         gateway,
         arrival,
         router,
         onlyHere ? null : () -> RemoteCatalogClient.changeCall(router, command, true, token, fence),
-        answer -> {
-          RemoteCatalogClient.requireAllowed(answer);
-          return null;
-        },
+        answer ->
+            CompletableFuture.completedFuture(answer)
+                .thenAccept(RemoteCatalogClient::requireAllowed),
         here);
   }
 }

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckStatus;
-import org.consulkv.config.TelemetryConfig;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.keycheck.KeyCheckCalls;
@@ -19,7 +18,6 @@ import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.local.SimulatedAgent;
-import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.node.sync.CatalogClient;
@@ -199,7 +197,6 @@ class DelayedWritesTest {
   }
 
   private Clients serve(Server server, Router router, RpcMethods methods) {
-    var metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "", time, new VirtualTime());
 
     var fences = new LeaderFences(() -> server.status().term(), random);
     var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);

@@ -23,7 +23,7 @@ import org.consulkv.node.cache.CachedResponse;
 import org.consulkv.node.cache.Fetcher.FetchResult;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.server.security.acl.AclResolver;
+import org.consulkv.node.router.RpcErrors;
 
 /// Forwards questions to servers that can answer them.
 ///
@@ -88,7 +88,7 @@ public final class RemoteServers {
   /// Whether a question has failed because the server does not know the agent's token.
   public static boolean refusedToken(CompletableFuture<Bytes> response) {
     return response.state() == Future.State.FAILED
-        && String.valueOf(response.exceptionNow().getMessage()).endsWith(AclResolver.NOT_FOUND);
+        && RpcErrors.isUnknownToken(response.exceptionNow());
   }
 
   /// The warnings about this agent's token, which answers from its own state share.

@@ -26,8 +26,8 @@ import org.consulkv.node.router.Router;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.permission.Denial;
-import org.consulkv.server.security.acl.AclResolver;
 
 /// Caches responses of other agents for requests with `?cached`.
 ///
@@ -185,7 +185,7 @@ final class CachingForwarder {
     // Also for a miss, so that the agent learns the time of expiry while servers answer.
     boolean expired = request.api().access().hasExpired(request.effectiveToken());
     if (expired && kept.hit()) {
-      request.sendError(new ApiException(ErrorKind.FORBIDDEN, AclResolver.NOT_FOUND));
+      request.sendError(new UnknownTokenException());
       return;
     }
     if (!kept.hit() || !watches(request)) {

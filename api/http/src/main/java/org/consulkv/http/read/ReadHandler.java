@@ -256,7 +256,7 @@ public final class ReadHandler {
                   wait.cancel();
                 }
 
-                /// The response follows by itself.
+                // The response follows by itself.
                 @Override
                 public void answerNow() {}
               });

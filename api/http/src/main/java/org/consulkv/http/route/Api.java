@@ -11,8 +11,8 @@ import org.consulkv.node.acl.Authenticator;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.gateway.Gateway;
-import org.consulkv.server.security.acl.AclResolver;
 
 /// The parts of an agent that all requests use.
 ///
@@ -76,8 +76,7 @@ public final class Api {
       Route route, String method, ResponseSettings settings, Throwable problem) {
     ApiException error = ApiErrors.asApi(problem);
     boolean isServerError =
-        route.has(Route.Trait.UNKNOWN_TOKEN_IS_500)
-            && AclResolver.NOT_FOUND.equals(error.getMessage());
+        route.has(Route.Trait.UNKNOWN_TOKEN_IS_500) && error instanceof UnknownTokenException;
     Response reply = reply(isServerError ? 500 : ApiErrors.status(error.kind()), settings);
     ApiErrors.addRetryAfter(reply, error);
     if (route.has(Route.Trait.ERRORS_CARRY_META)

@@ -10,11 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.TelemetryConfig;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.keycheck.ServerKeyCheckClient;
-import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.node.sync.CatalogRpcHandler;
@@ -86,7 +84,6 @@ final class SimulatedServers implements RpcClient {
             ServerConfig.of(self.name(), self.id(), Machine.DATACENTER, self.ip()),
             ClusterContext.of(members));
     Router router = SimulatedAgent.router(network, self, this, _ -> false, ALWAYS);
-    var metrics = new AgentMetrics(TelemetryConfig.DEFAULT, "", network.time, network.time);
 
     var fences = new LeaderFences(() -> term, network.random);
     var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);

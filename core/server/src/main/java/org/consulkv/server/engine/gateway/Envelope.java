@@ -21,14 +21,13 @@ import org.slf4j.LoggerFactory;
 /// Threading: used by one stage at a time. Stages that have waited continue on its executor.
 public final class Envelope {
   private static final Logger LOG = LoggerFactory.getLogger(Envelope.class);
-  private static final Consumer<Caller> NO_GUARD = _ -> {};
 
   final String secret;
   final CallerId address;
   final Executor executor;
   AuditTrail audit = AuditTrail.NONE;
   String datacenter = "";
-  Consumer<Caller> guard = NO_GUARD;
+  Consumer<Caller> guard = _ -> {};
   @Nullable Forward forward;
 
   /// Set if the secret does not decide who acts.

@@ -14,6 +14,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Rule;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe. Concurrent requests may compute the same result twice.
 public final class AclResolver {
   /// The error message for a token that does not exist.
-  public static final String NOT_FOUND = "ACL not found";
+  public static final String NOT_FOUND = UnknownTokenException.PHRASE;
 
   /// The longest secret that is looked up on other agents.
   public static final int MAX_SECRET_LENGTH = 1_024;
@@ -326,6 +327,6 @@ public final class AclResolver {
 
   /// The error for a token that does not exist.
   public static ApiException notFound() {
-    return new ApiException(ErrorKind.FORBIDDEN, NOT_FOUND);
+    return new UnknownTokenException();
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
@@ -67,8 +69,12 @@ class PrefixUsageTest {
 
   private Report usage(Caller caller, String prefix, int exactKeys) {
     return node.server
-        .operations()
-        .read(caller, new PrefixUsage(Key.of(prefix), exactKeys))
+        .gateway()
+        .read(
+            Envelope.of(caller, Runnable::run),
+            new PrefixUsage(Key.of(prefix), exactKeys),
+            QueryOptions.STALE)
+        .join()
         .value();
   }
 
