@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.query.ExecuteOptions;

@@ -6,9 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryPlan;
-import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RpcException;
 

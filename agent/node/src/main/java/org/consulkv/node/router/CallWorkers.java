@@ -1,7 +1,7 @@
 package org.consulkv.node.router;
 
 import java.util.concurrent.Executor;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.RpcPeer;

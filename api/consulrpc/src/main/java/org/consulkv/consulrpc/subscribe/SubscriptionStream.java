@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.limits.turns.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
-import org.consulkv.limits.turns.CallerId;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.format.filter.Filter;
 

@@ -16,7 +16,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;

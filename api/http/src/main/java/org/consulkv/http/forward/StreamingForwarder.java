@@ -15,7 +15,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.node.router.Router;

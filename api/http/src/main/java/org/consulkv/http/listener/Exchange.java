@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcPeer;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by

@@ -5,10 +5,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.connections.ConnectionsByAddress;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.turns.CallerId;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether an HTTP/2 connection may have another stream. One stream is covered by the

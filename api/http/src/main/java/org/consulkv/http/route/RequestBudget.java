@@ -2,7 +2,7 @@ package org.consulkv.http.route;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;

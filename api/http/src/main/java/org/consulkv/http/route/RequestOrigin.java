@@ -1,7 +1,7 @@
 package org.consulkv.http.route;
 
 import java.util.Optional;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.rpc.RpcPeer;
 

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 
 /// Counts the bytes of one share of the heap, by caller.
 ///

@@ -10,7 +10,7 @@ import java.util.SequencedSet;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package org.consulkv.limits.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.junit.jupiter.api.Test;
 
 class AccountTest {

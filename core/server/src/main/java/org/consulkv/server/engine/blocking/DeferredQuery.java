@@ -3,7 +3,7 @@ package org.consulkv.server.engine.blocking;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 

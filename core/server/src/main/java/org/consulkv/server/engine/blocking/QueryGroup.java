@@ -3,7 +3,7 @@ package org.consulkv.server.engine.blocking;
 import java.lang.ref.SoftReference;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;

@@ -1,7 +1,7 @@
 package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.Executor;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.state.Indexed;
 
 /// Receives the result of a blocking query. Exactly one of `answer` and `fail` is called, unless

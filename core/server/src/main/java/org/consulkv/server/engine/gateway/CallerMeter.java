@@ -1,6 +1,6 @@
 package org.consulkv.server.engine.gateway;
 
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.load.TokenLimiter;

@@ -3,7 +3,7 @@ package org.consulkv.server.engine.gateway;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.load.CallerLoad;

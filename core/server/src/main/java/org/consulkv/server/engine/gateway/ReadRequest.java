@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.ParkedQuery;

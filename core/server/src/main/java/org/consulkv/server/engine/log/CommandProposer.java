@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;

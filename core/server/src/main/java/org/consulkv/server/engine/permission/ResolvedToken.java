@@ -3,7 +3,7 @@ package org.consulkv.server.engine.permission;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Clock;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.Watch;

@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.limits.turns.CallerId;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.state.Command;

@@ -1,4 +1,4 @@
-package org.consulkv.limits.turns;
+package org.consulkv.limits.caller;
 
 /// Identifies the caller whose share of a pool or queue a request uses. It contains no secret.
 ///
