@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.permission.Caller;
@@ -78,8 +79,10 @@ public final class Authenticator implements TokenSource {
   }
 
   @Override
-  public Caller authenticate(String secret, AuditTrail audit) {
-    return enabled ? Caller.of(() -> resolve(secret), audit) : Caller.unrestricted(audit);
+  public Caller authenticate(String secret, AuditTrail audit, CallerId address) {
+    return enabled
+        ? Caller.of(() -> resolve(secret), audit, address)
+        : Caller.unrestricted(audit, address);
   }
 
   /// The accessor of a token, for the audit log; empty if the token is unknown or access control is

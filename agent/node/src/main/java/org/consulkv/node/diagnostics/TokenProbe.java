@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.permission.Access;
@@ -56,7 +55,7 @@ public record TokenProbe(AgentTokens tokens, Supplier<Optional<TokenSource>> sou
         .thenCompose(_ -> source.confirm(secret))
         .thenApply(confirmed -> {
           try {
-            boolean permitted = source.authenticate(secret, AuditTrail.NONE).has(needed);
+            boolean permitted = source.authenticate(secret).has(needed);
             // Without a confirmation, these are the permissions of acl.down_policy.
             return !confirmed ? UNCONFIRMED : permitted ? OK : "denied";
           } catch (ApiException _) {

@@ -16,7 +16,6 @@ import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
@@ -179,7 +178,7 @@ public final class LocalAliasSource implements AliasSource {
     private boolean mayRead(String token, List<LocalCheck> checks) {
       Caller caller;
       try {
-        caller = permissions.orElseThrow().authenticate(token, AuditTrail.NONE);
+        caller = permissions.orElseThrow().authenticate(token);
       } catch (ApiException _) {
         return false; // The token does not exist, or is not known here yet.
       }

@@ -111,11 +111,9 @@ public final class ReadHandler {
   }
 
   /// The options for the gateway, with the wait of a blocking query.
-  public QueryOptions query(ApiRequest request, ReadOptions options) {
-    QueryOptions query = options.query(queryBytes(request));
-    return options.blocks()
-        ? query.blocking(options.index(), Duration.ofNanos(waitNanos(options.maxWait())))
-        : query;
+  private QueryOptions query(ApiRequest request, ReadOptions options) {
+    return options.query(
+        queryBytes(request), options.blocks() ? Math.max(1, waitNanos(options.maxWait())) : 0);
   }
 
   /// Runs a read without blocking, for an endpoint that builds its response itself.

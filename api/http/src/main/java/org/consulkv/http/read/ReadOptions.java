@@ -147,8 +147,18 @@ public record ReadOptions(
 
   /// The options for the gateway, without a wait.
   public QueryOptions query(long queryBytes) {
+    return query(queryBytes, 0);
+  }
+
+  QueryOptions query(long queryBytes, long waitNanos) {
     return new QueryOptions(
-        consistency, maxStale.orElse(QueryOptions.ANY_AGE), 0, maxLeaderless, 0, 0, queryBytes);
+        consistency,
+        maxStale.orElse(QueryOptions.ANY_AGE),
+        0,
+        maxLeaderless,
+        index,
+        waitNanos,
+        queryBytes);
   }
 
   /// Whether the client sent `?cached`.

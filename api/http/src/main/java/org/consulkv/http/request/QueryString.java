@@ -16,12 +16,12 @@ import org.consulkv.http.schema.Parameter;
 public final class QueryString {
   public static final QueryString EMPTY = new QueryString("", new String[0], 0);
 
-  private final String raw;
+  private final String target;
   private final String[] pairs;
   private final int length;
 
-  private QueryString(String raw, String[] pairs, int length) {
-    this.raw = raw;
+  private QueryString(String target, String[] pairs, int length) {
+    this.target = target;
     this.pairs = pairs;
     this.length = length;
   }
@@ -46,15 +46,14 @@ public final class QueryString {
     if (question < 0 || question == target.length() - 1) {
       return EMPTY;
     }
-    String raw = target.substring(question + 1);
-    if (raw.indexOf(';') >= 0) {
+    if (target.indexOf(';', question) >= 0) {
       throw new Malformed("invalid semicolon separator in query");
     }
-    String[] pairs = new String[8];
+    String[] pairs = new String[4];
     int length = 0;
-    for (int start = 0; start <= raw.length(); ) {
-      int end = raw.indexOf('&', start);
-      end = end < 0 ? raw.length() : end;
+    for (int start = question + 1; start <= target.length(); ) {
+      int end = target.indexOf('&', start);
+      end = end < 0 ? target.length() : end;
       if (end > start) {
         if (length == 2 * HttpLimits.QUERY_PARAMETERS) {
           throw new TooManyParameters();
@@ -62,14 +61,14 @@ public final class QueryString {
         if (length == pairs.length) {
           pairs = Arrays.copyOf(pairs, 2 * length);
         }
-        int equals = raw.indexOf('=', start, end);
+        int equals = target.indexOf('=', start, end);
         boolean bare = equals < 0;
-        pairs[length++] = decode(raw.substring(start, bare ? end : equals));
-        pairs[length++] = bare ? "" : decode(raw.substring(equals + 1, end));
+        pairs[length++] = decode(target.substring(start, bare ? end : equals));
+        pairs[length++] = bare ? "" : decode(target.substring(equals + 1, end));
       }
       start = end + 1;
     }
-    return new QueryString(raw, pairs, length);
+    return new QueryString(target, pairs, length);
   }
 
   private static String decode(String text) throws Malformed {
@@ -82,14 +81,14 @@ public final class QueryString {
 
   /// The query as it was sent, without the question mark.
   public String raw() {
-    return raw;
+    return target.substring(target.indexOf('?') + 1);
   }
 
   /// The query as it was sent, without the parameters of these names.
   public String rawWithout(Set<String> names) {
     StringJoiner kept = new StringJoiner("&");
     int at = 0;
-    for (String parameter : raw.split("&", -1)) {
+    for (String parameter : raw().split("&", -1)) {
       if (!parameter.isEmpty()) {
         if (!names.contains(pairs[at])) {
           kept.add(parameter);

@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.node.acl.Authenticator;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Placement;
@@ -54,7 +53,7 @@ public final class RequestBudget {
         .orElse(GRANTED)
         .handle((_, failure) -> failure == null)
         .thenCompose(isCurrent ->
-            isCurrent && !access.authenticate(secret, AuditTrail.NONE).hasAnyPermission()
+            isCurrent && !access.authenticate(secret).hasAnyPermission()
                 ? access.confirm(secret).thenAccept(RequestBudget::refuseIf)
                 : GRANTED);
   }
@@ -68,8 +67,7 @@ public final class RequestBudget {
     }
     String secret = request.effectiveToken();
     try {
-      return CompletableFuture.completedFuture(
-          access.authenticate(secret, AuditTrail.NONE).hasAnyPermission());
+      return CompletableFuture.completedFuture(access.authenticate(secret).hasAnyPermission());
     } catch (ApiException _) {
       return access
           .refresh(secret)
@@ -88,7 +86,7 @@ public final class RequestBudget {
     String secret = request.effectiveToken();
     Permission needed = request.guard().permission().apply(request);
     return hasAnyPermission(request)
-        .thenApply(any -> any && access.authenticate(secret, AuditTrail.NONE).has(needed))
+        .thenApply(any -> any && access.authenticate(secret).has(needed))
         .exceptionally(_ -> false); // the agent that executes the request reports the error
   }
 
@@ -108,13 +106,13 @@ public final class RequestBudget {
     }
     String secret = request.effectiveToken();
     return hasAnyPermission(request)
-        .thenApply(_ -> access.authenticate(secret, AuditTrail.NONE).from(address).id())
+        .thenApply(_ -> access.authenticate(secret).from(address).id())
         .exceptionally(_ -> address); // the agent that executes the request reports the error
   }
 
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {
     try {
-      return access.authenticate(secret, AuditTrail.NONE).hasAnyPermission();
+      return access.authenticate(secret).hasAnyPermission();
     } catch (ApiException _) {
       return false; // reported if the token is still unknown after a refresh
     }

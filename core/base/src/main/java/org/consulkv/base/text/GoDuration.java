@@ -120,7 +120,8 @@ public final class GoDuration {
   }
 
   private static String number(String digits, String text) {
-    if (digits.chars().noneMatch(c -> c != '.')
+    if (digits.isEmpty()
+        || digits.equals(".")
         || digits.indexOf('.') != digits.lastIndexOf('.')
         || digits.length() > 64) {
       throw invalid(text);

@@ -143,7 +143,7 @@ public final class Envelope {
   }
 
   Caller authenticate(TokenSource tokens) {
-    return tokens.authenticate(secret, audit).from(address);
+    return tokens.authenticate(secret, audit, address);
   }
 
   void execute(Runnable stage) {

@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -181,7 +180,7 @@ public final class Gateway {
       return !reads.needsOtherServer()
               && reads.permitsStale(options)
               && tokens.load(secret).isDone()
-          ? tokens.authenticate(secret, AuditTrail.NONE)
+          ? tokens.authenticate(secret)
           : null;
     } catch (ApiException _) {
       return null; // the query itself reports the reason

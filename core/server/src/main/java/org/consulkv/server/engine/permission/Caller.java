@@ -19,16 +19,12 @@ public final class Caller {
   private static final ResolvedToken NOTHING = ResolvedToken.of(Authorizer.of(List.of(), false));
 
   /// The agent itself, or the program that embeds it. Never use it for a client's request.
-  public static final Caller SYSTEM = unrestricted(AuditTrail.NONE);
+  public static final Caller SYSTEM = unrestricted(AuditTrail.NONE, CallerId.SYSTEM);
 
   private final ResolvedToken token;
   private final Supplier<ResolvedToken> resolver;
   private final AuditTrail audit;
   private final CallerId origin;
-
-  private Caller(ResolvedToken token, Supplier<ResolvedToken> resolver, AuditTrail audit) {
-    this(token, resolver, audit, CallerId.SYSTEM);
-  }
 
   private Caller(
       ResolvedToken token, Supplier<ResolvedToken> resolver, AuditTrail audit, CallerId origin) {
@@ -43,17 +39,22 @@ public final class Caller {
   /// @param resolver returns the current permissions of its token, without blocking
   /// @throws ApiException if the token does not exist
   public static Caller of(Supplier<ResolvedToken> resolver, AuditTrail audit) {
-    return new Caller(resolver.get(), resolver, audit);
+    return of(resolver, audit, CallerId.SYSTEM);
+  }
+
+  /// @param address identifies the caller unless it has a token of its own
+  public static Caller of(Supplier<ResolvedToken> resolver, AuditTrail audit, CallerId address) {
+    return new Caller(resolver.get(), resolver, audit, address);
   }
 
   /// A caller while access control is disabled.
-  public static Caller unrestricted(AuditTrail audit) {
-    return new Caller(EVERYTHING, () -> EVERYTHING, audit);
+  public static Caller unrestricted(AuditTrail audit, CallerId address) {
+    return new Caller(EVERYTHING, () -> EVERYTHING, audit, address);
   }
 
   /// A caller of an endpoint that is open to everybody and ignores tokens. It has no permission.
   public static Caller unauthenticated(AuditTrail audit) {
-    return new Caller(NOTHING, () -> NOTHING, audit);
+    return new Caller(NOTHING, () -> NOTHING, audit, CallerId.SYSTEM);
   }
 
   /// The same caller with the permissions that it has now, for requests that have waited.

@@ -2,6 +2,7 @@ package org.consulkv.server.engine.permission;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
 
@@ -14,8 +15,14 @@ public interface TokenSource {
   ResolvedToken resolve(String secret);
 
   /// As [#resolve], for a caller whose permissions can be resolved again.
-  default Caller authenticate(String secret, AuditTrail audit) {
-    return Caller.of(() -> resolve(secret), audit);
+  default Caller authenticate(String secret, AuditTrail audit, CallerId address) {
+    return Caller.of(() -> resolve(secret), audit, address);
+  }
+
+  /// As [#authenticate(String, AuditTrail, CallerId)], for a look at the permissions that starts no
+  /// work.
+  default Caller authenticate(String secret) {
+    return authenticate(secret, AuditTrail.NONE, CallerId.SYSTEM);
   }
 
   /// Completes when [#resolve] knows the token, which is usually at once. Never fails.
