@@ -165,7 +165,8 @@ public final class HttpServer implements AutoCloseable {
                 api.openForwarded(method, target, headers, verified(origin, agent)),
             config.http().maxHeaderBytes(),
             listener::loop,
-            new ReadYourWrites(agent.server(), agent.router().timers()))
+            new ReadYourWrites(agent.server(), agent.router().timers()),
+            MemoryPlan.PROCESS.openRequests())
         .addTo(
             agent.rpc(),
             Math.max(

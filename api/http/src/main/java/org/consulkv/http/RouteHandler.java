@@ -18,6 +18,7 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.stream.EventStream;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ final class RouteHandler implements RequestHandler {
       largeAdmitted = RequestBudget.admitLarge(request, request.guard());
     }
     return largeAdmitted;
+  }
+
+  @Override
+  public CallerId callerId(CallerId address) {
+    return RequestBudget.knownCallerId(request, address);
   }
 
   @Override

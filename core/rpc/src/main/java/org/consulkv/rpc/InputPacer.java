@@ -3,11 +3,8 @@ package org.consulkv.rpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import org.consulkv.ports.AsyncErrors;
 
 /// Passes input on in small pieces, and takes turns with the other connections of the event loop,
 /// which include those of Raft. One read can contain thousands of frames that each cause work and a
@@ -16,9 +13,9 @@ import org.consulkv.ports.AsyncErrors;
 /// Threading: confined to the event loop of the connection.
 final class InputPacer extends ChannelDuplexHandler {
   static final int PIECE_BYTES = 512;
-  private static final long TURN_NANOS = Duration.ofMillis(1).toNanos();
 
   private final Queue<ByteBuf> waiting = new ArrayDeque<>();
+  private final TimeSlice slice = new TimeSlice();
   private long busyNanos;
   private boolean wanted = true;
   private boolean scheduled;
@@ -47,7 +44,7 @@ final class InputPacer extends ChannelDuplexHandler {
   }
 
   private void pass(ChannelHandlerContext context) {
-    while (wanted && busyNanos < TURN_NANOS && !waiting.isEmpty()) {
+    while (wanted && busyNanos < slice.nanos() && !waiting.isEmpty()) {
       ByteBuf next = waiting.element();
       long startNanos = context.executor().ticker().nanoTime();
       context.fireChannelRead(
@@ -63,10 +60,7 @@ final class InputPacer extends ChannelDuplexHandler {
     context.channel().config().setAutoRead(wanted && waiting.isEmpty());
     if (wanted && !waiting.isEmpty() && !scheduled) {
       scheduled = true;
-      var _ =
-          context
-              .executor()
-              .schedule(AsyncErrors.reporting(() -> nextTurn(context)), 0, TimeUnit.NANOSECONDS);
+      slice.scheduleNext(context.executor(), () -> nextTurn(context));
     }
   }
 

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,7 +17,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
@@ -43,9 +41,6 @@ import org.slf4j.LoggerFactory;
 /// Threading: confined to the event loop of the connection; responses complete on any thread.
 final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.Inbound> {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCallHandler.class);
-
-  /// The time that the calls of a client agent may take before other connections proceed.
-  private static final long SLICE_NANOS = Duration.ofMillis(1).toNanos();
 
   /// The memory of a call apart from its request. Shorter responses are not counted.
   private static final int CALL_BYTES = 1_024;
@@ -87,6 +82,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   private final AtomicBoolean closingForMemory = new AtomicBoolean();
 
   private final RunningCalls running = new RunningCalls();
+  private final TimeSlice slice = new TimeSlice();
   private long busyNanos;
   private boolean answering;
   private boolean heartbeatScheduled;
@@ -234,7 +230,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     int maxRunning = maxRunning();
     while (!queued.isEmpty()
         && running.count() < maxRunning
-        && busyNanos < SLICE_NANOS
+        && busyNanos < slice.nanos()
         && context.channel().isWritable()) {
       Map.Entry<Long, Request> next = queued.pollFirstEntry();
       long startNanos = System.nanoTime();
@@ -242,11 +238,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       answer(context, next.getKey(), next.getValue());
       answering = false;
       busyNanos += System.nanoTime() - startNanos;
-      if (busyNanos >= SLICE_NANOS) {
-        var _ =
-            context
-                .executor()
-                .schedule(AsyncErrors.reporting(() -> nextTurn(context)), 0, TimeUnit.NANOSECONDS);
+      if (busyNanos >= slice.nanos()) {
+        slice.scheduleNext(context.executor(), () -> nextTurn(context));
       }
     }
     boolean heldUp = !queued.isEmpty() && running.count() >= maxRunning;

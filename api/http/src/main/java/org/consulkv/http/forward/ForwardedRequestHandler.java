@@ -21,6 +21,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
@@ -43,23 +44,20 @@ public final class ForwardedRequestHandler {
   /// Room for the fields that a forwarding agent adds to the head of a request.
   private static final int ORIGIN_BYTES = 8 << 10;
 
-  /// The requests that may be queued on the event loops. Further ones take turns by their agent.
-  private static final int MAX_QUEUED = 64;
+  /// The requests that may be queued on the event loops. Further ones take turns by caller.
+  private static final int MAX_QUEUED = 16;
 
   /// So many bytes of a body take about as long as a short request.
   private static final int BYTES_PER_SLOT = 16 << 10;
 
-  private static final int MAX_WAITING = 32_768;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  /// The requests that do not wait behind the others of their agent.
+  /// The requests that do not wait behind the others of their caller.
   private static final String[] URGENT = {
     "/v1/session/renew/", "/v1/kv-heartbeat/", "/v1/kv-renew/", "/v1/operator/", "/v1/status/"
   };
 
-  private final Turns turns =
-      Turns.forWork(
-          MAX_QUEUED, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("forwarded requests")));
+  private final Turns turns;
   private final long maxHeadBytes;
   private final Dispatcher api;
   private final Supplier<EventLoop> loops;
@@ -74,11 +72,16 @@ public final class ForwardedRequestHandler {
   }
 
   /// @param loops supplies the event loop of each request that is not from a follower
+  /// @param waiting counts the requests that wait for their turn
   public ForwardedRequestHandler(
       Dispatcher api,
       int maxHeaderBytes,
       Supplier<EventLoop> loops,
-      ReadYourWrites readYourWrites) {
+      ReadYourWrites readYourWrites,
+      Account waiting) {
+    turns =
+        Turns.forWork(
+            MAX_QUEUED, QueueLimits.of(waiting, MAX_WAIT, Overload.of("forwarded requests")));
     this.api = api;
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
     this.loops = loops;
@@ -114,7 +117,7 @@ public final class ForwardedRequestHandler {
       int bytes = encoded.length();
       AsyncErrors.whenDone(
           turns.run(
-              shareOf(request),
+              shareOf(request, call),
               1 + bytes / BYTES_PER_SLOT,
               bytes,
               () -> CompletableFuture.runAsync(() -> handle(call, exchange), executor)),
@@ -127,15 +130,17 @@ public final class ForwardedRequestHandler {
     return exchange.answer();
   }
 
-  /// The token is not resolved yet, so the request counts for the agent that has sent it.
-  private static CallerId shareOf(ForwardedRequest request) {
-    CallerId agent = request.origin().address(RpcPeer.current());
+  /// A request that has to wait counts for its token if this server knows it, so that it does not
+  /// wait for the other tokens of its agent.
+  private CallerId shareOf(ForwardedRequest request, RequestHandler call) {
+    CallerId address = request.origin().address(RpcPeer.current());
+    CallerId caller = turns.isBusy() ? call.callerId(address) : address;
     for (String path : URGENT) {
       if (request.target().startsWith(path)) {
-        return agent.reserve();
+        return caller.reserve();
       }
     }
-    return agent;
+    return caller;
   }
 
   /// Requests of a follower to its leader stay on the event loop of their connection. That saves

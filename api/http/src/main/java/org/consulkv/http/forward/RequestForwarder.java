@@ -1,5 +1,6 @@
 package org.consulkv.http.forward;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -10,9 +11,12 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Forwarder;
+import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.node.cache.CacheLimits;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
@@ -20,6 +24,7 @@ import org.consulkv.node.router.Router.Destination;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Forward;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,19 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe.
 public final class RequestForwarder implements Forwarder {
 
+  /// Calls share one connection to a server, on which a short one waits for the bodies before it.
+  /// So larger bodies than this take a slot for each such part, and their callers take turns.
+  private static final int BYTES_PER_SLOT = 16 << 10;
+
+  /// One caller gets half of them.
+  private static final int BODY_SLOTS = 64;
+
+  private static final int MAX_WAITING = 4096;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  private final Turns largeBodies =
+      Turns.forHolding(
+          BODY_SLOTS, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("large requests")));
   private final Router router;
   private final Optional<ReplicaStatus> replica;
   private final ForwardTimeouts timeouts;
@@ -117,7 +135,7 @@ public final class RequestForwarder implements Forwarder {
     // A read may have been blocking on the previous leader for minutes.
     RoutedCall routed = routedCall(request, true, isRead ? router.nanos() : request.startNanos());
     CompletableFuture<Optional<Bytes>> answer =
-        router.toLeader(waits ? routed : routed.withoutWaiting());
+        inTurn(request, waits ? routed : routed.withoutWaiting(), router::toLeader);
     cancelOnDisconnect(request, answer);
     var _ =
         answer.whenComplete((found, failure) -> {
@@ -149,7 +167,7 @@ public final class RequestForwarder implements Forwarder {
         () ->
             relayed(
                 request,
-                sender.apply(routedCall(request, false, request.startNanos())),
+                inTurn(request, routedCall(request, false, request.startNanos()), sender),
                 relayFrom(destination),
                 null);
     if (caching.handles(request) && !isForeignToken(request)) {
@@ -157,6 +175,16 @@ public final class RequestForwarder implements Forwarder {
     } else {
       uncached.run();
     }
+  }
+
+  private <T> CompletableFuture<T> inTurn(
+      ApiRequest request, RoutedCall call, Function<RoutedCall, CompletableFuture<T>> sender) {
+    int slots = call.request().length() / BYTES_PER_SLOT;
+    if (slots == 0 || !request.isWrite()) { // a read may block, and must stay cancellable
+      return sender.apply(call);
+    }
+    return RequestBudget.callerId(request)
+        .thenCompose(caller -> largeBodies.run(caller, slots, 0, () -> sender.apply(call)));
   }
 
   /// Whether this server cannot confirm the token. It may be a local one of the other datacenter,

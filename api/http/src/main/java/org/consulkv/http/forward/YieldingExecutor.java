@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.ports.AsyncErrors;
 
-/// Runs tasks in order on an event loop. After a millisecond, the loop serves its connections and
-/// its other tasks, so that a backlog does not delay them.
+/// Runs tasks in order on an event loop. After a millisecond and the tasks that were waiting, the
+/// loop serves its connections and its other tasks, so that a backlog does not delay them. The user
+/// keeps the queue short.
 ///
 /// The rest is scheduled and not executed, because Netty runs executed tasks before it polls its
 /// sockets.
@@ -40,9 +41,10 @@ final class YieldingExecutor implements Executor {
   /// The loop logs what a task throws, and the next turn continues with the others.
   private void turn() {
     long startNanos = loop.ticker().nanoTime();
+    int due = unfinished.get();
     boolean more = true;
     try {
-      while (more && loop.ticker().nanoTime() - startNanos < SLICE_NANOS) {
+      while (more && (due-- > 0 || loop.ticker().nanoTime() - startNanos < SLICE_NANOS)) {
         try {
           tasks.remove().run();
         } finally {

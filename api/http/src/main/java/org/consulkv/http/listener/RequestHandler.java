@@ -1,6 +1,7 @@
 package org.consulkv.http.listener;
 
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.limits.caller.CallerId;
 
 /// Answers one request.
 
@@ -19,6 +20,11 @@ public interface RequestHandler {
   /// more streams of HTTP/2 than it could have connections.
   default CompletableFuture<Boolean> hasAnyPermission() {
     return CompletableFuture.completedFuture(false);
+  }
+
+  /// Returns the identity of the request's token if it is known here, and otherwise the address.
+  default CallerId callerId(CallerId address) {
+    return address;
   }
 
   /// Whether to call [#handle] before the body has arrived and provide the body as

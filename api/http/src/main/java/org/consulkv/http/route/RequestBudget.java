@@ -99,15 +99,21 @@ public final class RequestBudget {
   /// Completes with the caller's identity before its request is forwarded, and never fails. A token
   /// that this agent cannot resolve counts for its address.
   public static CompletableFuture<CallerId> callerId(ApiRequest request) {
-    Authenticator access = request.api().access();
     CallerId address = RequestOrigin.addressOf(request);
-    if (!access.isEnabled()) {
-      return CompletableFuture.completedFuture(address);
+    return hasAnyPermission(request).thenApply(_ -> knownCallerId(request, address));
+  }
+
+  /// As [#callerId], without asking a server.
+  public static CallerId knownCallerId(ApiRequest request, CallerId address) {
+    Authenticator access = request.api().access();
+    if (!access.isEnabled() || request.parseQuery() != null) {
+      return address;
     }
-    String secret = request.effectiveToken();
-    return hasAnyPermission(request)
-        .thenApply(_ -> access.authenticate(secret).from(address).id())
-        .exceptionally(_ -> address); // the agent that executes the request reports the error
+    try {
+      return access.authenticate(request.effectiveToken()).from(address).id();
+    } catch (ApiException _) {
+      return address; // the authentication of the request reports the error
+    }
   }
 
   private static boolean isKnownToHavePermission(Authenticator access, String secret) {

@@ -15,6 +15,8 @@ import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.testkit.time.VirtualTime;
@@ -35,7 +37,8 @@ class ForwardedRequestHandlerTest {
             (_, target, _, _) -> Optional.of(handler(target)),
             1 << 10,
             channel::eventLoop,
-            new ReadYourWrites(Optional.empty(), new VirtualTime()))
+            new ReadYourWrites(Optional.empty(), new VirtualTime()),
+            new Account(8 << 20))
         .addTo(methods, 1 << 20);
   }
 
@@ -44,6 +47,11 @@ class ForwardedRequestHandlerTest {
       @Override
       public long bodyLimit() {
         return 0;
+      }
+
+      @Override
+      public CallerId callerId(CallerId address) {
+        return target.endsWith("?token=known") ? CallerId.ofToken("known") : address;
       }
 
       @Override
@@ -73,15 +81,17 @@ class ForwardedRequestHandlerTest {
   }
 
   @Test
-  void aFloodOfOneAgentDelaysNeitherAnotherNorItsOwnRenewalsWhateverClientsItClaims() {
+  void aFloodOfOneAgentDelaysNoOtherAgentTokenOrRenewalWhateverClientsItClaims() {
     for (int i = 0; i < FLOOD; i++) {
       var _ = forward(FLOODING, "10.1." + i / 256 + "." + i % 256, "/v1/kv/flood", Bytes.EMPTY);
     }
     var _ = forward("10.0.0.2:1", "127.0.0.1", "/v1/kv/other", Bytes.EMPTY);
     var _ = forward(FLOODING, "127.0.0.1", "/v1/session/renew/1", Bytes.EMPTY);
+    var _ = forward(FLOODING, "127.0.0.1", "/v1/kv/a?token=known", Bytes.EMPTY);
     runLoop();
-    assertThat(handled).hasSize(FLOOD + 2);
-    assertThat(handled.subList(0, 100)).contains("/v1/kv/other", "/v1/session/renew/1");
+    assertThat(handled).hasSize(FLOOD + 3);
+    assertThat(handled.subList(0, 25))
+        .contains("/v1/kv/a?token=known", "/v1/kv/other", "/v1/session/renew/1");
   }
 
   @Test

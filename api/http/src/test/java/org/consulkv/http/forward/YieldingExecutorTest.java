@@ -26,14 +26,17 @@ class YieldingExecutorTest {
     channel.freezeTime();
 
     executor.execute(task("first", 600));
-    executor.execute(task("second", 600));
-    executor.execute(task("third", 0));
+    executor.execute(task("slow", 600));
+    executor.execute(() -> {
+      task("second", 0).run();
+      executor.execute(task("third", 0));
+    });
     channel.eventLoop().execute(task("other", 0));
     runLoop();
     executor.execute(task("later", 0));
     runLoop();
 
-    assertThat(ran).containsExactly("first", "second", "other", "third", "later");
+    assertThat(ran).containsExactly("first", "slow", "second", "other", "third", "later");
   }
 
   @Test

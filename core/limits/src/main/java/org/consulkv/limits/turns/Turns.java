@@ -103,6 +103,11 @@ public final class Turns {
     return new Turns(slots, limits, new HashMap<>());
   }
 
+  /// Whether further work would have to wait. Only then is it worth finding out its exact caller.
+  public synchronized boolean isBusy() {
+    return waiting > 0 || used >= slots;
+  }
+
   /// Starts work in the caller's turn. It has one slot until its future completes.
   public <T extends @Nullable Object> CompletableFuture<T> run(
       CallerId caller, Supplier<CompletableFuture<T>> work) {
@@ -148,8 +153,17 @@ public final class Turns {
   /// Returns an executor for the later steps of requests that another limit has admitted. Its tasks
   /// take turns, but are never refused, because an executor cannot report that later.
   public Executor executor(CallerId caller, Executor threads) {
-    return task ->
-        AsyncErrors.report(submit(caller, 1, 0, () -> CompletableFuture.runAsync(task, threads)));
+    return new CallerExecutor(this, caller, threads);
+  }
+
+  /// Equal for the same caller, so that work can be grouped by its executor.
+  private record CallerExecutor(Turns turns, CallerId caller, Executor threads)
+      implements Executor {
+    @Override
+    public void execute(Runnable task) {
+      AsyncErrors.report(
+          turns.submit(caller, 1, 0, () -> CompletableFuture.runAsync(task, threads)));
+    }
   }
 
   /// @param bytes 0 for work that is never refused

@@ -384,10 +384,9 @@ final class QueryGroup<R> {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // compares event loops
   private WaiterList<R> chain(Executor executor) {
     for (WaiterList<R> chain = chains; chain != null; chain = chain.next) {
-      if (chain.executor == executor) {
+      if (chain.executor.equals(executor)) {
         return chain;
       }
     }

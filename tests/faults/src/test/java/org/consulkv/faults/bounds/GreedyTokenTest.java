@@ -1,0 +1,252 @@
+package org.consulkv.faults.bounds;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.consulkv.faults.node.Host;
+import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.Ports;
+import org.consulkv.testkit.tier.FaultTier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/// One token sends every kind of costly request at once, through a server with a heap of 256 MB and
+/// through a client agent. Another token uses both as an application would.
+@Isolated
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@FaultTier
+class GreedyTokenTest {
+  private static final String RULES =
+      """
+      key_prefix "" { policy = "write" }
+      node_prefix "" { policy = "write" }
+      service_prefix "" { policy = "write" }
+      session_prefix "" { policy = "write" }
+      """;
+
+  /// Twice the time after which the leader ends a session that is not renewed.
+  private static final Duration LOAD_TIME = Duration.ofSeconds(40);
+
+  private static final long ALLOWED_MILLIS = Integer.getInteger("faults.answer_millis", 1000);
+  private static final int TREE_KEYS = 2_000;
+  private static final String LARGE_VALUE = "x".repeat(400_000);
+  private static final String LONG_QUERY = "kv/load/?recurse";
+
+  private final List<Socket> stalled = new ArrayList<>();
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder;
+
+  @AfterEach
+  void closeStalledUploads() throws IOException {
+    for (Socket socket : stalled) {
+      socket.close();
+    }
+  }
+
+  @Test
+  void anotherTokenKeepsItsSessionsAndWaitsForOneCostlyRequest() throws IOException {
+    try (var server = new LoadedServer(folder);
+        Node agent = clientAgentOf(server.node())) {
+      agent.start().awaitRegistered();
+      String greedy = server.token(RULES);
+      String modest = server.token(RULES);
+      long costlyMillis = longestCostlyRequest(server.node(), greedy);
+      try (var greedyAtServer = new Traffic(server.node(), greedy);
+          var greedyAtAgent = new Traffic(agent, greedy);
+          var modestAtServer = new Traffic(server.node(), modest);
+          var modestAtAgent = new Traffic(agent, modest)) {
+        String first = holdLock(modestAtServer, "first");
+        String second = holdLock(modestAtAgent, "second");
+        stallSyncs(server.node(), greedy);
+        stallSyncs(agent, greedy);
+        flood(greedyAtServer, "a");
+        flood(greedyAtAgent, "b");
+        repeatForLoadTime(
+            List.of(
+                () -> renew(modestAtServer, first),
+                () -> renew(modestAtAgent, second),
+                () -> behave(modestAtServer, first),
+                () -> behave(modestAtAgent, second)));
+
+        System.out.println("one costly request: " + costlyMillis + " ms");
+        System.out.println(
+            "greedy, server: " + greedyAtServer + "\ngreedy, agent: " + greedyAtAgent);
+        System.out.println(
+            "modest, server: " + modestAtServer + "\nmodest, agent: " + modestAtAgent);
+        assertThat(server.node().log() + agent.log()).doesNotContain("OutOfMemoryError");
+        assertThat(server.get("/v1/kv/modest/first").findPath("Session").asText()).isEqualTo(first);
+        assertThat(server.get("/v1/kv/modest/second").findPath("Session").asText())
+            .isEqualTo(second);
+        List.of(modestAtServer, modestAtAgent).forEach(it -> assertServed(it, costlyMillis));
+        List.of(greedyAtServer, greedyAtAgent).forEach(GreedyTokenTest::assertSlowedDown);
+      }
+    }
+  }
+
+  private Node clientAgentOf(Node server) {
+    List<String> join = List.of("127.0.0.1:" + server.settings().ports().serfLan());
+    return new Node(
+        NodeSettings.client("agent", Host.LOOPBACK, folder, join)
+            .on(Ports.free())
+            .secured(true)
+            .withJavaOptions("-Xmx256m"));
+  }
+
+  private static void assertServed(Traffic modest, long costlyMillis) {
+    assertThat(modest.statuses())
+        .allSatisfy((kind, statuses) -> assertThat(statuses).as(kind).containsExactly(200));
+    assertThat(modest.longestMillis())
+        .allSatisfy((kind, millis) ->
+            assertThat(millis).as(kind).isLessThanOrEqualTo(ALLOWED_MILLIS + costlyMillis));
+  }
+
+  private static void assertSlowedDown(Traffic greedy) {
+    assertThat(greedy.statuses().values().stream().flatMap(List::stream))
+        .contains(200, 429)
+        .doesNotContain(Traffic.NO_TIME_TO_RETRY, 403, 404);
+  }
+
+  /// Sends each kind of costly request alone.
+  private static long longestCostlyRequest(Node server, String token) {
+    try (var alone = new Traffic(server, token)) {
+      syncAndDelete(alone, "greedy/alone/");
+      lockManyKeys(alone, "greedy/alone/");
+      registerManyChecks(alone, "alone");
+      alone.get("list", LONG_QUERY);
+      assertThat(alone.statuses().values()).containsOnly(List.of(200));
+      return Collections.max(alone.longestMillis().values());
+    }
+  }
+
+  /// Uses about 190 connections; by default, an address may have 200.
+  private static void flood(Traffic greedy, String name) {
+    String prefix = "greedy/" + name;
+    String transaction = json(128, i -> operation("set", prefix + "/txn/" + i, ""));
+    greedy.repeat(8, i -> syncAndDelete(greedy, prefix + "/tree" + i + "/"));
+    greedy.repeat(
+        30, _ -> greedy.send("rollback", "PUT", "kv-rollback/" + prefix + "/?recurse&at=1s", ""));
+    greedy.repeat(2, i -> lockManyKeys(greedy, "locks/" + name + i + "/"));
+    greedy.repeat(2, i -> registerManyChecks(greedy, "greedy-" + name + i));
+    greedy.repeat(30, _ -> greedy.send("transaction", "PUT", "txn", transaction));
+    greedy.repeat(30, _ -> greedy.send("large value", "PUT", "kv/load/1?cas=1", LARGE_VALUE));
+    greedy.repeat(
+        30,
+        i ->
+            greedy.send(
+                "entry", "PUT", "config", "{'Kind':'service-resolver','Name':'r" + i + "'}"));
+    greedy.repeat(20, _ -> greedy.get("list", LONG_QUERY));
+    greedy.repeat(10, _ -> greedy.get("blocking list", "kv/?keys&index=1"));
+    greedy.repeat(
+        20,
+        i ->
+            greedy.get(
+                "filter",
+                "health/service/web?filter=Node.Node+matches+%22(.*a)%7B9%7D" + i + "%22"));
+  }
+
+  private static void syncAndDelete(Traffic greedy, String prefix) {
+    String keys = json(TREE_KEYS, i -> "{'Key':'" + prefix + i + "'}");
+    greedy.send("sync", "PUT", "kv-sync/" + prefix, "{'Set':" + keys + "}");
+    greedy.send("delete tree", "DELETE", "kv/" + prefix + "?recurse", "");
+  }
+
+  private static void lockManyKeys(Traffic greedy, String prefix) {
+    String session = createSession(greedy, "{'Behavior':'delete','LockDelay':'0s'}");
+    for (int part = 0; part < 10 && !session.isEmpty(); part++) {
+      String keys = prefix + part + "/";
+      greedy.send("locks", "PUT", "txn", json(128, i -> operation("lock", keys + i, session)));
+    }
+    if (!session.isEmpty()) {
+      greedy.send("end of session", "PUT", "session/destroy/" + session, "");
+    }
+  }
+
+  private static void registerManyChecks(Traffic greedy, String node) {
+    String checks = json(1024, i -> "{'CheckID':'c" + i + "','Name':'c','Status':'passing'}");
+    String name = "'Node':'" + node + "'";
+    greedy.send(
+        "register",
+        "PUT",
+        "catalog/register",
+        "{" + name + ",'Address':'10.0.0.1','Checks':" + checks + "}");
+    greedy.send("deregister", "PUT", "catalog/deregister", "{" + name + "}");
+  }
+
+  /// Starts as many uploads as leave the token one place on a client agent, and never ends them.
+  private void stallSyncs(Node agent, String token) throws IOException {
+    String start =
+        "PUT /v1/kv-sync/stalled/ HTTP/1.1\r\nHost: localhost\r\nX-Consul-Token: %s\r\nContent-Length: 9\r\n\r\n{"
+            .formatted(token);
+    for (int i = 0; i < 7; i++) {
+      stalled.add(new Socket(InetAddress.getLoopbackAddress(), agent.settings().ports().http()));
+      stalled.getLast().getOutputStream().write(start.getBytes(UTF_8));
+    }
+  }
+
+  private static String holdLock(Traffic modest, String name) {
+    String session = createSession(modest, "{'TTL':'10s'}");
+    assertThat(modest.send("lock", "PUT", "kv/modest/" + name + "?acquire=" + session, ""))
+        .startsWith("true");
+    return session;
+  }
+
+  private static void renew(Traffic modest, String session) {
+    modest.send("renew", "PUT", "session/renew/" + session, "");
+  }
+
+  private static void behave(Traffic modest, String session) {
+    String prefix = "modest/" + session + "/";
+    modest.send("put", "PUT", "kv/" + prefix + "a", "value");
+    modest.get("get", "kv/" + prefix + "a");
+    modest.get("health", "health/service/service-9999");
+    modest.get("long query", "kv/load/?recurse&count");
+    modest.send("sync", "PUT", "kv-sync/" + prefix, "{'Set':[{'Key':'" + prefix + "b'}]}");
+    modest.send("costly write", "PUT", "config", "{'Kind':'service-resolver','Name':'modest'}");
+    modest.send("delete tree", "DELETE", "kv/" + prefix + "?recurse", "");
+  }
+
+  private static void repeatForLoadTime(List<Runnable> clients) {
+    try (ScheduledExecutorService threads = Executors.newScheduledThreadPool(clients.size())) {
+      clients.forEach(client -> {
+        var _ = threads.scheduleWithFixedDelay(client, 0, 100, TimeUnit.MILLISECONDS);
+      });
+      var ended = new CompletableFuture<Boolean>();
+      ended.completeOnTimeout(true, LOAD_TIME.toSeconds(), TimeUnit.SECONDS).join();
+    }
+  }
+
+  /// Returns an empty ID if the request is refused.
+  private static String createSession(Traffic traffic, String body) {
+    String created = traffic.send("session", "PUT", "session/create", body);
+    return created.isEmpty() ? "" : LoadedServer.parse(created).get("ID").asText();
+  }
+
+  private static String operation(String verb, String key, String session) {
+    return "{'KV':{'Verb':'" + verb + "','Key':'" + key + "','Session':'" + session + "'}}";
+  }
+
+  private static String json(int count, IntFunction<String> element) {
+    return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(",", "[", "]"));
+  }
+}
