@@ -14,7 +14,6 @@ import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.consulrpc.ConsulRpcServer;
 import org.consulkv.dns.DnsServer;
 import org.consulkv.http.HttpServer;
 import org.consulkv.node.RunningAgent;
@@ -107,9 +106,7 @@ final class AgentProgram {
           HttpServer http = serveHttp(agent);
           DnsServer dns = serveDns(agent, dependencies);
           SystemTimers pauseTimers = new SystemTimers()) {
-        if (config.consulClients().enabled()) {
-          ConsulRpcServer.start(agent, http);
-        }
+        ConsulAgents.serve(agent);
         announceDns(dns);
         config.addresses().http().forEach(address -> announce(address, "HTTP"));
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));

@@ -7,9 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgReader;
-import org.consulkv.consulrpc.api.ApiClient;
-import org.consulkv.consulrpc.api.ErrorTexts;
 import org.consulkv.consulrpc.method.ConsulMethods;
+import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
@@ -24,7 +23,7 @@ final class ConsulCaller {
   private final RpcMethods methods;
 
   ConsulCaller(TestAgent server) {
-    methods = ConsulMethods.of(server.agent, server.http, new ApiClient(server.agent.rpc(), "dc1"));
+    methods = new ConsulMethods(server.agent).forAgents();
   }
 
   List<String> methods() {

@@ -7,10 +7,13 @@ import static org.consulkv.app.ConsulCaller.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
@@ -194,11 +197,6 @@ class ConsulMethodsTest {
   }
 
   @Test
-  void offersItsOwnRoutesOnlyToAgents() {
-    assertThat(server.get("/v1/internal/consul-agents/service-names")).startsWith("404");
-  }
-
-  @Test
   void changesAValueThatDirectsAProbeOnlyWithThePermissionToBind() {
     assertThat(server.put("/v1/kv/p?tcp=%7Bvalue%7D", "h:1")).isEqualTo("200 true");
     JsonNode writer = token("writer", "key \\\"p\\\" { policy = \\\"write\\\" }");
@@ -316,6 +314,17 @@ class ConsulMethodsTest {
     assertThat(asRoot("Health.ServiceNodes", request).path("Nodes"))
         .extracting(instance -> instance.at("/Node/Node").asText())
         .containsExactly("none", "warning");
+    assertThat(
+            asRoot("Health.ServiceNodes", "'ServiceName':'mixed','HealthFilterType':2")
+                .path("Nodes"))
+        .extracting(instance -> instance.at("/Node/Node").asText())
+        .containsExactlyInAnyOrder("none", "passing");
+    assertThat(
+            caller
+                .call("Health.ServiceNodes", "{'ServiceName':'mixed','HealthFilterType':3}")
+                .path("Error")
+                .asText())
+        .contains("HealthFilterType");
   }
 
   @Test
@@ -332,5 +341,71 @@ class ConsulMethodsTest {
         .contains("ChangesHeaders");
     assertThat(caller.call("ConfigEntry.ResolveServiceConfig", request).path("Error").asText())
         .contains("EnvoyExtensions");
+  }
+
+  @Test
+  void refusesAnUnknownKindOfDeletion() {
+    Bytes body = new MsgWriter().text("mesh").map(1).text("Op").text("delete-if").toBytes();
+
+    assertThat(caller.call("ConfigEntry.Delete", new MsgWriter().raw(body).toBytes()))
+        .asString()
+        .contains("unknown Op");
+  }
+
+  @Test
+  void deniesALongRequestBeforeItIsDecoded() {
+    var request = new MsgWriter().map(1).text("Checks").array(100_000);
+    IntStream.range(0, 100_000).forEach(_ -> request.bool(true)); // no checks
+
+    assertThat(caller.call("Catalog.Register", request.toBytes()))
+        .asString()
+        .startsWith("Permission denied");
+  }
+
+  @Test
+  void refusesAValueAboveTheLimit() {
+    String value = Base64.getEncoder().encodeToString(new byte[512 * 1024 + 1]);
+    String request = "{'Token':'root','Op':'set','DirEnt':{'Key':'Ymln','Value':'" + value + "'}}";
+
+    assertThat(caller.call("KVS.Apply", request).path("Error").asText()).contains("too large");
+  }
+
+  /// A read is repeated after a lost answer.
+  @Test
+  void refusesAWriteInAReadOnlyTransaction() {
+    String request = "{'Token':'root','Ops':[{'KV':{'Verb':'set','DirEnt':{'Key':'txn'}}}]}";
+
+    assertThat(caller.call("Txn.Read", request).path("Error").asText())
+        .contains("cannot contain writes");
+  }
+
+  @Test
+  void endsTheWaitForATokenWhenItIsDeleted() {
+    JsonNode token = token("deleted", "");
+    String read = "{'TokenIDType':'secret','TokenID':'" + token.path("SecretID").asText() + "'";
+    long index = caller.call("ACL.TokenRead", read + "}").path("Index").asLong();
+    Server state = server.agent.server().orElseThrow();
+    int before = state.waitingQueries();
+    CompletableFuture<Bytes> waiting =
+        caller.start(
+            "ACL.TokenRead",
+            ConsulCaller.encode(
+                "ACL.TokenRead", read + ",'MinQueryIndex':" + (index + 1000) + "}"));
+    Await.until(() -> state.waitingQueries() == before + 1);
+
+    asRoot("ACL.TokenDelete", "'TokenID':'" + token.path("AccessorID").asText() + "'");
+
+    assertThat(WireDecoder.decode(Shape.Scalar.ANY, waiting.join()).path("Token").isNull())
+        .isTrue();
+  }
+
+  @Test
+  void replacesAnAuthMethodThatExists() {
+    String method =
+        "'AuthMethod':{'Name':'again','Type':'jwt','Description':'%s','Config':{'JWKSURL':'https://localhost/keys'}}";
+    asRoot("ACL.AuthMethodSet", method.formatted("first"));
+
+    assertThat(asRoot("ACL.AuthMethodSet", method.formatted("second")).path("Description").asText())
+        .isEqualTo("second");
   }
 }

@@ -25,7 +25,6 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.http.forward.ForwardedRequest;
 import org.consulkv.http.route.RequestOrigin;
@@ -152,13 +151,6 @@ class NodeClaimsTest {
   @ValueSource(strings = {"s1", "web", "%57eb"})
   void signsNoCertificateForAnotherRunningNodeInTheProtocolOfConsul(String node) throws Exception {
     assertThat(enroll(node, Issuer.newKeys()).path("Error").asText()).startsWith(DENIED);
-  }
-
-  @Test
-  void theRoutesForAgentsOfConsulAcceptNoClaimedAddress() throws Exception {
-    String target = InternalRoutes.CERTIFICATE + "?token=root";
-    assertThat(forward("evil", "POST", target, request("new", Issuer.newKeys()), "evil", "dc1"))
-        .contains("does not answer POST");
   }
 
   @Test

@@ -65,7 +65,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ProcessTier
 class RpcPermissionsTest {
-  /// They carry no token. TLS protects them.
+  /// TLS protects them. Only the calls of Consul's agents carry a token.
   private static final Set<String> BETWEEN_SERVERS =
       Set.of(
           "raft.append",
@@ -85,6 +85,8 @@ class RpcPermissionsTest {
           "cluster.identity",
           "key-checks.server-assigned",
           "key-checks.server-report",
+          "consul.call",
+          "consul.snapshot",
           "maintenance.server-redeem");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";

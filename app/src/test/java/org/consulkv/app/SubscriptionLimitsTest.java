@@ -32,9 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.consulkv.app.GrpcSubscriber.Call;
-import org.consulkv.consulrpc.api.ApiClient;
+import org.consulkv.consulrpc.method.ConsulMethods;
 import org.consulkv.consulrpc.subscribe.Subscriptions;
-import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -104,10 +103,8 @@ class SubscriptionLimitsTest {
   void start() throws IOException {
     server = new TestAgent("");
     server.awaitRegistered();
-    var api = server.agent.rpc().handler(ApiCalls.API.name()).orElseThrow();
-    var counted = new RpcMethods();
-    counted.on(
-        ApiCalls.API.name(),
+    var api = new ConsulMethods(server.agent).subscriptionRead();
+    RpcMethods.RpcHandler counted =
         request -> {
           reads.incrementAndGet();
           openReads.incrementAndGet();
@@ -115,12 +112,9 @@ class SubscriptionLimitsTest {
               held.isDone() ? api.answer(request) : held.thenCompose(_ -> api.answer(request));
           var _ = answer.whenComplete((_, _) -> openReads.decrementAndGet());
           return answer;
-        });
-    String streamed = ApiCalls.API_STREAM.name();
-    counted.onStream(streamed, server.agent.rpc().stream(streamed).orElseThrow());
+        };
     subscriptions =
-        new Subscriptions(
-            new ApiClient(counted, "dc1"), new State(), MAX_LEADERLESS, new Account(MEMORY_BYTES));
+        new Subscriptions(counted, new State(), MAX_LEADERLESS, new Account(MEMORY_BYTES));
     int port = FreePort.next();
     listener =
         new ServerBootstrap()
@@ -191,7 +185,7 @@ class SubscriptionLimitsTest {
       calls.add(client.subscribe(request("service-" + i, "").toByteArray()));
     }
 
-    assertThat(client.subscribe(request("%".repeat(1_000), "").toByteArray()).status())
+    assertThat(client.subscribe(request("n".repeat(1_900), "").toByteArray()).status())
         .matches("RESOURCE_EXHAUSTED .* subscriptions");
     Await.until(() -> reads.get() >= 32);
     assertThat(reads).hasValue(32);

@@ -25,7 +25,6 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.consulrpc.ConsulRpcServer;
 import org.consulkv.dns.DnsServer;
 import org.consulkv.http.HttpServer;
 import org.consulkv.node.RunningAgent;
@@ -98,9 +97,7 @@ final class TestAgent implements AutoCloseable {
                 timers,
                 randomSource));
     http = HttpServer.start(agent);
-    if (config.consulClients().enabled()) {
-      ConsulRpcServer.start(agent, http);
-    }
+    ConsulAgents.serve(agent);
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
     agent.onReload(http::prepare);
     agent.onReload(watches::prepare);

@@ -28,6 +28,7 @@ import org.consulkv.node.load.LoadCalls;
 import org.consulkv.node.maintenance.MaintenanceCalls;
 import org.consulkv.node.query.QueryCalls;
 import org.consulkv.node.sync.CatalogCalls;
+import org.consulkv.node.takeover.ConsulCalls;
 import org.consulkv.node.takeover.TakeoverCalls;
 import org.consulkv.node.tls.AutoEncryptCalls;
 import org.consulkv.state.Command;
@@ -61,6 +62,7 @@ public class CallsFuzzTest extends FuzzTarget {
           CatalogCalls.class,
           ClusterCalls.class,
           ConfigCalls.class,
+          ConsulCalls.class,
           DnsCalls.class,
           KeyCheckCalls.class,
           LoadCalls.class,

@@ -130,6 +130,13 @@ public record AgentConfig(
   /// @param enableDebug whether diagnostics are available if access control is disabled
   public record ProcessConfig(
       Optional<Path> dataDir, Optional<Path> pidFile, boolean enableDebug, boolean autoReload) {
+    /// The directory for archives that are being received.
+    public Path spool() {
+      return dataDir
+          .map(dir -> dir.resolve("tmp"))
+          .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+    }
+
     static ProcessConfig of(ConfigValues values) {
       Optional<Path> dataDir = values.optionalText("data_dir").map(Path::of);
       if (dataDir.isEmpty() && !values.dev()) {

@@ -7,14 +7,12 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 import java.util.Optional;
-import java.util.function.Function;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.kv.KeyValidation;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.RequestHandlers;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiConfig;
@@ -25,7 +23,6 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.ui.UiFiles;
 import org.consulkv.node.acl.Authenticator;
-import org.consulkv.ports.rpc.RpcPeer;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///
@@ -39,12 +36,10 @@ public final class ApiDispatcher implements RequestHandlers {
   private final AllowedNetworks writers;
   private final BrowserGuard browsers;
   private final UiFiles uiFiles;
-  private final ReadHandler reading;
-  private volatile Routes forAgents = new Routes();
 
-  ApiDispatcher(Api api, ReadHandler reading, LazyRoutes routes, AuditLog audit) {
+  ApiDispatcher(Api api, LazyRoutes routes, AuditLog audit) {
     this.api = api;
-    this.reading = reading;
+
     this.routes = routes;
     this.audit = audit;
 
@@ -64,10 +59,6 @@ public final class ApiDispatcher implements RequestHandlers {
 
   Routes routes() {
     return routes.complete();
-  }
-
-  void serveToAgents(Function<ReadHandler, Routes> build) {
-    forAgents = build.apply(reading);
   }
 
   @Override
@@ -118,23 +109,12 @@ public final class ApiDispatcher implements RequestHandlers {
     try {
       RequestPath path = RequestPath.of(target);
       return Optional.ofNullable(routes.find(path.text()))
-          .or(() ->
-              Optional.ofNullable(forAgents.find(path.text())).filter(_ -> hasKnownAddress(origin)))
           .filter(route -> route.method(method) != null && !route.concernsOneAgent())
           .map(route -> new ApiRequest(api, route, method, path, target, headers, origin))
           .map(request -> new RouteHandler(request, true, audit));
     } catch (RequestPath.Malformed e) {
       return Optional.empty();
     }
-  }
-
-  /// The routes for Consul's agents recognize an agent of this datacenter by its address, so only a
-  /// server may state another one than its own.
-  private boolean hasKnownAddress(RequestOrigin origin) {
-    RpcPeer peer = RpcPeer.current();
-    return peer.server()
-        || peer.ip().equals(origin.client())
-        || !origin.datacenter().equals(config.datacenter());
   }
 
   private RequestHandler outside(String method, String path, HttpHeaders headers) {

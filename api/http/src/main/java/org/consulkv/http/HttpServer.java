@@ -5,12 +5,10 @@ import static org.consulkv.http.catalog.CatalogParameters.addresses;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
@@ -44,7 +42,6 @@ import org.consulkv.http.diagnostics.DoctorRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.forward.ForwardTimeouts;
 import org.consulkv.http.forward.ForwardedRequestHandler;
-import org.consulkv.http.forward.ReadYourWrites;
 import org.consulkv.http.forward.RequestForwarder;
 import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.kv.KvRoutes;
@@ -58,7 +55,6 @@ import org.consulkv.http.operator.TakeoverRoutes;
 import org.consulkv.http.operator.UsageRoute;
 import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.http.read.ReadHandler;
-import org.consulkv.http.read.WaitTimes;
 import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.RequestOrigin;
@@ -80,11 +76,13 @@ import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
+import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.TokenSource;
@@ -99,17 +97,13 @@ public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   private final HttpListener listener;
-  private final ApiDispatcher api;
+
   private final AuditLog audit;
   private final Optional<KeyManager> autoCertificate;
 
-  private HttpServer(
-      HttpListener listener,
-      ApiDispatcher api,
-      AuditLog audit,
-      Optional<KeyManager> autoCertificate) {
+  private HttpServer(HttpListener listener, AuditLog audit, Optional<KeyManager> autoCertificate) {
     this.listener = listener;
-    this.api = api;
+
     this.audit = audit;
     this.autoCertificate = autoCertificate;
   }
@@ -153,7 +147,7 @@ public final class HttpServer implements AutoCloseable {
       rollback.add(listener::close);
       serveCalls(agent, api, listener, audit);
       rollback.commit();
-      return new HttpServer(listener, api, audit, agent.autoCertificate());
+      return new HttpServer(listener, audit, agent.autoCertificate());
     }
   }
 
@@ -194,12 +188,6 @@ public final class HttpServer implements AutoCloseable {
       listener.connectionsPerClient(config.limits().httpMaxConnsPerClient());
       certificates.ifPresent(listener::certificates);
     };
-  }
-
-  /// Sets further routes that answer only the requests of other agents, and not those of this
-  /// agent's clients.
-  public void serveToAgents(Function<ReadHandler, Routes> build) {
-    api.serveToAgents(build);
   }
 
   /// The API without a listener.
@@ -252,7 +240,6 @@ public final class HttpServer implements AutoCloseable {
             () -> agent.server().map(Server::waitingQueries).orElse(0));
     return new ApiDispatcher(
         new Api(config, gateway, forwarder, access, agent.server().map(Server::capabilities)),
-        reading,
         routes(agent, config, reading, mayBlock),
         audit);
   }
@@ -318,7 +305,7 @@ public final class HttpServer implements AutoCloseable {
     new UsageRoute(reading, config.datacenter(), agent::datacenters).addTo(routes);
     new LoadRoutes(reading, agent::callers).addTo(routes);
     new KeyringRoutes(agent.keyrings()).addTo(routes);
-    new SnapshotRoutes(reading, spool(agent)).addTo(routes);
+    new SnapshotRoutes(reading, agent.config().process().spool()).addTo(routes);
     var filters = new LocalFilters(QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests());
     new AgentRoutes(agent, filters, mayBlock).addTo(routes);
     addLocal(agent, config, filters, mayBlock, routes);
@@ -331,16 +318,16 @@ public final class HttpServer implements AutoCloseable {
     new TakeoverRoutes(agent.takeover()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
-    addAcl(agent, reading, mayBlock, routes);
+    addAcl(agent, reading, routes);
   }
 
-  private static void addAcl(Agent agent, ReadHandler reading, Executor mayBlock, Routes routes) {
+  private static void addAcl(Agent agent, ReadHandler reading, Routes routes) {
 
     AgentConfig config = agent.config();
     AgentPolicy policy =
         new AgentPolicy(
             config.node().name(), config.acl().defaultPolicy(), config.acl().downPolicy());
-    var acl = new AclRoutes(reading, policy, config.process().dataDir(), mayBlock);
+    var acl = new AclRoutes(reading, policy, config.process().dataDir());
     if (!config.acl().enabled()
         && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
       Routes enabled = new Routes();
@@ -363,15 +350,6 @@ public final class HttpServer implements AutoCloseable {
     new CheckRoutes(agent.local(), agent.registrations(), changes, filters).addTo(routes);
     new LocalHealthRoutes(agent.local(), config.datacenter()).addTo(routes);
     new MembershipRoutes(agent, mayBlock).addTo(routes);
-  }
-
-  private static Path spool(Agent agent) {
-    return agent
-        .config()
-        .process()
-        .dataDir()
-        .map(dir -> dir.resolve("tmp"))
-        .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
   }
 
   /// The addresses that it listens on.

@@ -100,6 +100,20 @@ class ArchitectureTest {
         "org.consulkv.gossip.net..");
   }
 
+  /// It builds operations. HTTP/2 is only the transport of the subscriptions that it receives.
+  @Test
+  void theProtocolOfConsulBuildsNoUrlAndNoHttpRequest() {
+    noClasses()
+        .that()
+        .resideInAPackage("org.consulkv.consulrpc..")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "(org\\.consulkv\\.(http|client)|java\\.net\\.http)\\..*|java\\.net\\.UR[IL].*"
+                + "|io\\.netty\\.handler\\.codec\\.http\\..*(Request|QueryString).*")
+        .check(CLASSES);
+  }
+
   @Test
   void onlyItsParserCallsTheLibraryForRegularExpressions() {
     onlyIn("com.google.re2j..", "org.consulkv.limits.regex..");

@@ -89,14 +89,24 @@ class OperationsTest {
   /// The packages that enforce permissions for what an agent does without a server.
   private static final Map<String, String> MAY_CHECK_PERMISSIONS =
       Map.of(
-          "http.agent", "answers the agent's own endpoints",
-          "http.route", "enforces the guards of routes, and limits the size of requests",
-          "http.event", "lists the events that this agent has received",
-          "node.keyring", "changes the gossip keys",
-          "node.takeover", "reports and retires a server that replaces those of Consul",
-          "node.diagnostics", "examines a server, and the tokens of the agent",
-          "node.local", "resolves aliases of local checks",
-          "node.tls", "refuses a request for a certificate before it checks its names");
+          "consulrpc.method",
+          "fires events, changes gossip keys, and refuses long input before it is decoded",
+          "http.agent",
+          "answers the agent's own endpoints",
+          "http.route",
+          "enforces the guards of routes, and limits the size of requests",
+          "http.event",
+          "lists the events that this agent has received",
+          "node.keyring",
+          "changes the gossip keys",
+          "node.takeover",
+          "reports and retires a server that replaces those of Consul",
+          "node.diagnostics",
+          "examines a server, and the tokens of the agent",
+          "node.local",
+          "resolves aliases of local checks",
+          "node.tls",
+          "refuses a request for a certificate before it checks its names");
 
   private static final Map<String, String> MAY_PROPOSE =
       Map.of(

@@ -1,10 +1,17 @@
 package org.consulkv.node.cluster;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.format.json.FieldOption;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonTypes;
 
 /// Lists and changes the keyrings of all members of all pools.
 ///
@@ -14,6 +21,43 @@ public interface KeyringOperations {
   /// Runs an operation in the WAN pool, then in the LAN pool of each datacenter. The future does
   /// not fail; errors are in the reports.
   CompletableFuture<List<KeyringReport>> run(KeyringRequest request);
+
+  /// As [#run] for a client's request. It fails with an [ApiException] if a pool reports an error.
+  ///
+  /// @throws ApiException if the request is invalid
+  default CompletableFuture<List<KeyringReport>> runOrFail(KeyringRequest request) {
+    if (request.relays() < 0 || request.relays() > KeyringRequest.MAX_RELAYS) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          "Bad request: Invalid relay-factor: Relay factor must be in range: [0, 5]");
+    }
+    if (request.localOnly() && request.action() != KeyringRequest.KeyringAction.LIST) {
+      throw new ApiException(
+          ErrorKind.BAD_REQUEST,
+          "Bad request: Invalid use of local-only: local-only can only be set for list requests");
+    }
+    return run(request).thenApply(KeyringOperations::requireSuccess);
+  }
+
+  private static List<KeyringReport> requireSuccess(List<KeyringReport> reports) {
+    List<String> errors = new ArrayList<>();
+    for (KeyringReport report : reports) {
+      if (!report.error().isEmpty()) {
+        String pool = report.wan() ? "WAN" : report.datacenter() + " (LAN)";
+        errors.add(pool + " error: " + report.error());
+        report.messages().forEach((member, message) -> errors.add(member + ": " + message));
+      }
+    }
+    if (errors.isEmpty()) {
+      return reports;
+    }
+    throw ApiException.refused(
+        errors.size()
+            + (errors.size() == 1 ? " error" : " errors")
+            + " occurred:\n\t* "
+            + String.join("\n\t* ", errors)
+            + "\n\n");
+  }
 
   /// The answers of the members of one pool. Its maps are sorted.
   ///
@@ -33,6 +77,16 @@ public interface KeyringOperations {
       Map<String, Integer> primaries,
       Map<String, String> messages,
       String error) {
+    public static final JsonMapping<KeyringReport> JSON =
+        JsonMapping.of(KeyringReport.class)
+            .field("WAN")
+            .field("Datacenter")
+            .computed("Segment", JsonTypes.TEXT, _ -> "")
+            .field("Messages", JsonTypes.TEXT_MAP, FieldOption.OMIT_EMPTY)
+            .field("Keys", JsonTypes.INT32.map())
+            .field("PrimaryKeys", "primaries", JsonTypes.INT32.map())
+            .field("NumNodes", "nodes");
+
     public KeyringReport {
       keys = copied(keys);
       primaries = copied(primaries);
@@ -73,7 +127,16 @@ public interface KeyringOperations {
       INSTALL,
       /// Makes a key the primary one, so that members encrypt with it.
       USE,
-      REMOVE
+      REMOVE;
+
+      /// As in Consul, a denial is a refusal.
+      public Permission permission() {
+        return this == LIST
+            ? Permission.KEYRING_READ.deniedWith(
+                ErrorKind.REFUSED, "Reading keyring denied by ACLs")
+            : Permission.KEYRING_WRITE.deniedWith(
+                ErrorKind.REFUSED, "Modifying keyring denied by ACLs");
+      }
     }
   }
 }

@@ -17,6 +17,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaMaintenance;
@@ -97,6 +98,13 @@ public final class ServiceIdentities implements AutoCloseable {
             LeafCache.MAX_ENTRIES);
     replicator =
         server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
+  }
+
+  /// @throws ApiException if `connect.enabled` is false
+  public static void requireEnabled(ConnectConfig config) {
+    if (!config.enabled()) {
+      throw ApiException.refused(DISABLED);
+    }
   }
 
   private static Creation creation(AgentConfig config) {

@@ -1,6 +1,9 @@
 package org.consulkv.node.coordinate;
 
 import java.util.List;
+import org.consulkv.server.discovery.coordinate.CoordinateJson;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
 
@@ -8,6 +11,12 @@ import org.consulkv.state.coordinate.NodeCoordinate;
 ///
 /// @param servers those with a known coordinate
 public record DatacenterCoordinates(String datacenter, List<NodeCoordinate> servers) {
+  public static final JsonMapping<DatacenterCoordinates> JSON =
+      JsonMapping.of(DatacenterCoordinates.class)
+          .field("Datacenter")
+          .computed("AreaID", JsonTypes.TEXT, _ -> "wan")
+          .field("Coordinates", "servers", CoordinateJson.NODE.list());
+
   public DatacenterCoordinates {
     servers = List.copyOf(servers);
   }

@@ -1,78 +1,123 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
-import static org.consulkv.consulrpc.api.HttpEquivalent.get;
-import static org.consulkv.consulrpc.api.HttpEquivalent.post;
-import static org.consulkv.consulrpc.api.HttpEquivalent.put;
-
-import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.route.InternalRoutes;
-import org.consulkv.server.security.acl.AclResolver;
+import java.util.function.Function;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.server.security.acl.AclJson;
+import org.consulkv.server.security.acl.BootstrapReset;
+import org.consulkv.server.security.acl.LegacyTokens;
+import org.consulkv.server.security.acl.NewToken;
+import org.consulkv.server.security.acl.OwnGrants;
+import org.consulkv.server.security.acl.PermissionCheck;
+import org.consulkv.server.security.acl.PolicyOperations;
+import org.consulkv.server.security.acl.PrefixRules;
+import org.consulkv.server.security.acl.RoleOperations;
+import org.consulkv.server.security.acl.TokenReads;
+import org.consulkv.server.security.acl.TokenView;
+import org.consulkv.server.security.acl.TokenWrites;
+import org.consulkv.server.security.login.AuthMethodOperations;
+import org.consulkv.server.security.login.LoginOperations;
+import org.consulkv.server.security.replication.ReplicationStatus;
+import org.consulkv.state.acl.AclId;
+import org.consulkv.state.acl.AclQueries.TokenFilter;
+import org.consulkv.state.acl.AuthMethod;
+import org.consulkv.state.acl.BindingRule;
+import org.consulkv.state.acl.Token;
 
 /// Access control: its API, and the calls with which an agent resolves a token for its own
 /// endpoints.
 final class AclMethods {
-  private static final String TOKEN = "/v1/acl/token/";
-  private static final String POLICY = "/v1/acl/policy/";
-  private static final String ROLE = "/v1/acl/role/";
-  private static final String AUTH_METHOD = "/v1/acl/auth-method/";
-  private static final String BINDING_RULE = "/v1/acl/binding-rule/";
+  private static final Writer<Optional<TokenView>> TOKEN = Answer.orNil(AclJson.TOKEN::write);
 
   private AclMethods() {}
 
   /// Adds the methods. Without access control they all fail with the text that makes an agent
   /// switch off its own. No other failure may have this text.
-  static void addTo(Methods all, boolean enabled) {
-    Methods methods = enabled ? all : all.refusing("ACL support disabled");
+  static void addTo(Methods methods) {
     addResolution(methods);
     addTokens(methods);
     addPoliciesAndRoles(methods);
     addLogin(methods);
     addLegacyTokens(methods);
-    methods.plain("ACL.ReplicationStatus", call -> call.send(get("/v1/acl/replication")));
-    methods.plain(
-        "ACL.Authorize",
-        call -> call.send(post("/v1/internal/acl/authorize"), call.field("Requests")));
+    methods
+        .query(
+            "ACL.ReplicationStatus",
+            call ->
+                call.run(
+                    new ReplicationStatus.Get(call.capabilities().aclReplicator()),
+                    ReplicationStatus.JSON::write))
+        .open();
+    methods.query("ACL.Authorize", AclMethods::authorize);
+    if (!methods.agent.config().acl().enabled()) {
+      methods.refuseAll("ACL.", "ACL support disabled");
+    }
   }
 
+  /// These answer from the state of any server, so that agents keep deciding without a leader.
   private static void addResolution(Methods methods) {
-    methods.on("ACL.TokenRead", AclMethods::readToken);
-    methods.on(
+    methods
+        .query("ACL.TokenRead", AclMethods::readToken)
+        .authenticatedBy(call -> call.head().path(isBySecret(call) ? "TokenID" : "Token").asText())
+        .openIf(AclMethods::isBySecret);
+    methods.query(
         "ACL.PolicyResolve",
-        call -> resolve(call, InternalRoutes.OWN_POLICIES, "PolicyIDs", "Policies"));
-    methods.on(
-        "ACL.RoleResolve", call -> resolve(call, InternalRoutes.OWN_ROLES, "RoleIDs", "Roles"));
-    methods.on(
-        "ACL.GetPolicy",
         call ->
-            call.sendAs(call.text("ACL"), get(InternalRoutes.OWN_PREFIX_RULES), _ -> false)
-                .thenApply(Answer::inline));
+            call.answer(
+                    call.run(new OwnGrants.Policies(Call.texts(call.field("PolicyIDs")))),
+                    OwnGrants.POLICY.list()::write)
+                .thenApply(answer -> answer.as("Policies")));
+    methods.query(
+        "ACL.RoleResolve",
+        call ->
+            call.answer(
+                    call.run(new OwnGrants.Roles(Call.texts(call.field("RoleIDs")))),
+                    AclJson.ROLE.list()::write)
+                .thenApply(answer -> answer.as("Roles")));
+    methods
+        .query(
+            "ACL.GetPolicy",
+            call ->
+                call.answer(
+                        call.run(new PrefixRules.Get(call.agent().config().acl().tokenTtl())),
+                        Json::value)
+                    .thenApply(Answer::inline))
+        .authenticatedBy(call -> call.head().path("ACL").asText());
   }
 
-  private static CompletableFuture<ObjectNode> resolve(
-      Call call, String path, String ids, String field) {
-    HttpEquivalent request = get(path);
-    call.field(ids).forEach(id -> request.always("id", id.asText()));
-    return call.send(request).thenApply(answer -> answer.as(field));
+  private static boolean isBySecret(Call call) {
+    return call.head().path("TokenIDType").asText().equals("secret");
   }
 
   /// An unknown token is no failure. The agent decides on `SourceDatacenter` whether a local token
   /// is valid: this datacenter resolves no local token of another one.
   private static CompletableFuture<ObjectNode> readToken(Call call) {
-    String id = call.text("TokenID");
     CompletableFuture<Answer> read =
         switch (call.text("TokenIDType")) {
-          case "accessor" -> call.read(get(TOKEN).named(id));
-          case "secret" -> ownToken(call, id);
+          case "accessor" ->
+              call.read(new TokenReads.Get(id(call.field("TokenID"), "token")), TOKEN);
+          case "secret" -> ownToken(call);
           default -> throw call.unknown("TokenIDType");
         };
     return read.thenApply(answer -> {
-      ObjectNode reply = answer.meta().put("SourceDatacenter", call.datacenter());
-      if (answer.head().status() == 200 && answer.tree() instanceof ObjectNode found) {
+      ObjectNode reply =
+          answer
+              .meta()
+              .put(
+                  "SourceDatacenter",
+                  call.text("Datacenter").isEmpty() ? call.sent.origin() : call.text("Datacenter"));
+      if (answer.tree() instanceof ObjectNode found) {
         // The agent ignores the rules of a token from before Consul 1.4 unless it has a type.
         found.put("Type", found.has("Rules") ? "client" : "");
         reply.put("Redacted", found.path("SecretID").asText().equals("<hidden>"));
@@ -82,133 +127,274 @@ final class AclMethods {
     });
   }
 
-  /// Reads a token by its secret. The answer has status 403 if it does not exist.
-  private static CompletableFuture<Answer> ownToken(Call call, String secret) {
-    return call.sendAs(
-        secret,
-        call.withOptions(get(TOKEN + "self")),
-        it -> it.status() == 403 && it.body().toUtf8().strip().endsWith(AclResolver.NOT_FOUND));
+  /// Only a token that exists can wait for changes, and its deletion ends the wait.
+  private static CompletableFuture<Answer> ownToken(Call call) {
+    var own = new TokenReads.Own(call.secret());
+    return call.readNow(own, TOKEN)
+        .thenCompose(now -> {
+          if (now.isMissing() || !call.blocks()) {
+            return CompletableFuture.completedFuture(now);
+          }
+          call.envelope().ignoringToken(false);
+          return call.read(own, TOKEN)
+              .exceptionallyCompose(failure -> {
+                if (!PermissionDeniedException.isDenial(AsyncErrors.cause(failure))) {
+                  return CompletableFuture.failedFuture(failure);
+                }
+                call.envelope().ignoringToken(true);
+                return call.readNow(own, TOKEN);
+              });
+        });
+  }
+
+  private static CompletableFuture<JsonNode> authorize(Call call) {
+    List<PermissionCheck> checks = new ArrayList<>();
+    call.field("Requests")
+        .forEach(each -> checks.add(call.decode(each, AclJson.PERMISSION_CHECK::read)));
+    return call.answer(
+            CompletableFuture.completedFuture(PermissionCheck.answer(call.caller(), checks)),
+            AclJson.PERMISSION_CHECK.list()::write)
+        .thenApply(Answer::value);
   }
 
   private static void addTokens(Methods methods) {
-    methods.plain(
-        "ACL.BootstrapTokens",
-        call -> call.send(put("/v1/acl/bootstrap"), call.only("BootstrapSecret")));
+    methods.write("ACL.BootstrapTokens", call -> bootstrap(call).thenApply(Answer::value)).open();
     methods
-        .withBodies()
-        .plain(
+        .write(
             "ACL.TokenSet",
-            call ->
-                call.send(
-                    call.flag("Create") ? put("/v1/acl/token") : put(TOKEN).named(accessor(call)),
-                    call.fields("ACLToken")));
-    methods.plain(
+            call -> {
+              JsonNode accessor = call.field("ACLToken").path("AccessorID");
+              NewToken token = call.decode(call.fields("ACLToken"), AclJson.NEW_TOKEN::read);
+              return call.run(
+                  call.flag("Create") || accessor.isMissingNode()
+                      ? new TokenWrites.Create(token)
+                      : new TokenWrites.Update(id(accessor, "token"), token),
+                  AclJson.TOKEN::write);
+            })
+        .withBodies();
+    methods.write(
         "ACL.TokenClone",
-        call ->
-            call.send(
-                put(TOKEN).named(accessor(call) + "/clone"),
-                call.fields("ACLToken").deepCopy().retain("Description")));
-    addDelete(methods, "ACL.TokenDelete", TOKEN, "TokenID");
+        call -> {
+          JsonNode token = call.field("ACLToken");
+          return call.run(
+              new TokenWrites.Clone(
+                  id(token.path("AccessorID"), "token"), token.path("Description").asText()),
+              AclJson.TOKEN::write);
+        });
+    addDelete(methods, "Token", "token", TokenWrites.Delete::new);
     methods.read(
         "ACL.TokenList",
         "Tokens",
+        AclJson.TOKEN.list()::write,
         call ->
-            get("/v1/acl/tokens")
-                .with("policy", call.text("Policy"))
-                .with("role", call.text("Role"))
-                .with("authmethod", call.text("AuthMethod"))
-                .with("servicename", call.text("ServiceName")));
+            new TokenReads.All(
+                new TokenFilter(link(call, "Policy"), link(call, "Role"), call.text("AuthMethod")),
+                call.text("ServiceName")));
   }
 
-  private static String accessor(Call call) {
-    return call.field("ACLToken").path("AccessorID").asText();
+  private static CompletableFuture<Answer> bootstrap(Call call) {
+    var bootstrap =
+        new BootstrapReset(
+            call.capabilities().bootstrap(),
+            call.agent().config().process().dataDir(),
+            call.text("BootstrapSecret"));
+    return call.answer(call.run(bootstrap), AclJson.BOOTSTRAP_TOKEN::write);
   }
 
+  /// An entry without an id is created.
   private static void addPoliciesAndRoles(Methods methods) {
-    methods.read("ACL.PolicyRead", "Policy", call -> byIdOrName(call, POLICY, "Policy"));
-    methods.read("ACL.PolicyList", "Policies", _ -> get("/v1/acl/policies"));
-    addSet(methods, "Policy", POLICY);
-    addDelete(methods, "ACL.PolicyDelete", POLICY, "PolicyID");
-    methods.read("ACL.RoleRead", "Role", call -> byIdOrName(call, ROLE, "Role"));
     methods.read(
-        "ACL.RoleList", "Roles", call -> get("/v1/acl/roles").with("policy", call.text("Policy")));
-    addSet(methods, "Role", ROLE);
-    addDelete(methods, "ACL.RoleDelete", ROLE, "RoleID");
+        "ACL.PolicyRead",
+        "Policy",
+        Answer.orNil(AclJson.POLICY::write),
+        call ->
+            call.text("PolicyID").isEmpty()
+                ? new PolicyOperations.Named(call.required("PolicyName"))
+                : new PolicyOperations.Get(id(call.field("PolicyID"), "policy")));
+    methods.read(
+        "ACL.PolicyList",
+        "Policies",
+        AclJson.LISTED_POLICY.list()::write,
+        _ -> new PolicyOperations.All());
+    methods
+        .write(
+            "ACL.PolicySet",
+            call -> {
+              JsonNode id = call.field("Policy").path("ID");
+              var policy = call.decode(call.fields("Policy"), AclJson.NEW_POLICY::read);
+              var stored =
+                  call.run(
+                      id.isMissingNode()
+                          ? new PolicyOperations.Create(policy)
+                          : new PolicyOperations.Update(id(id, "policy"), policy));
+              return call.answer(
+                      stored.thenApply(written -> {
+                        var _ = PolicyOperations.logWarnings(written);
+                        return written;
+                      }),
+                      AclJson.POLICY::write)
+                  .thenApply(Answer::value);
+            })
+        .withBodies();
+    addDelete(methods, "Policy", "policy", PolicyOperations.Delete::new);
+
+    methods.read(
+        "ACL.RoleRead",
+        "Role",
+        Answer.orNil(AclJson.ROLE::write),
+        call ->
+            call.text("RoleID").isEmpty()
+                ? new RoleOperations.Named(call.required("RoleName"))
+                : new RoleOperations.Get(id(call.field("RoleID"), "role")));
+    methods.read(
+        "ACL.RoleList",
+        "Roles",
+        AclJson.ROLE.list()::write,
+        call -> new RoleOperations.All(link(call, "Policy")));
+    methods
+        .write(
+            "ACL.RoleSet",
+            call -> {
+              JsonNode id = call.field("Role").path("ID");
+              var role = call.decode(call.fields("Role"), AclJson.NEW_ROLE::read);
+              return call.run(
+                  id.isMissingNode()
+                      ? new RoleOperations.Create(role)
+                      : new RoleOperations.Update(id(id, "role"), role),
+                  AclJson.ROLE::write);
+            })
+        .withBodies();
+    addDelete(methods, "Role", "role", RoleOperations.Delete::new);
   }
 
   private static void addLogin(Methods methods) {
     methods.read(
         "ACL.AuthMethodRead",
         "AuthMethod",
-        call -> get(AUTH_METHOD).named(call.text("AuthMethodName")));
-    methods.read("ACL.AuthMethodList", "AuthMethods", _ -> get("/v1/acl/auth-methods"));
-    addSet(methods, "AuthMethod", AUTH_METHOD);
-    methods.plain(
+        Answer.orNil(AclJson.AUTH_METHOD::write),
+        call -> new AuthMethodOperations.Get(call.required("AuthMethodName")));
+    methods.read(
+        "ACL.AuthMethodList",
+        "AuthMethods",
+        AclJson.LISTED_AUTH_METHOD.list()::write,
+        _ -> new AuthMethodOperations.All());
+    methods.write("ACL.AuthMethodSet", AclMethods::setAuthMethod).withBodies();
+    methods.write(
         "ACL.AuthMethodDelete",
-        call -> call.send(delete(AUTH_METHOD).named(call.text("AuthMethodName"))));
+        call -> confirm(call, new AuthMethodOperations.Delete(call.required("AuthMethodName"))));
+
     methods.read(
         "ACL.BindingRuleRead",
         "BindingRule",
-        call -> get(BINDING_RULE).named(call.text("BindingRuleID")));
+        Answer.orNil(AclJson.BINDING_RULE::write),
+        call -> new AuthMethodOperations.GetRule(id(call.field("BindingRuleID"), "binding rule")));
     methods.read(
         "ACL.BindingRuleList",
         "BindingRules",
-        call -> get("/v1/acl/binding-rules").with("authmethod", call.text("AuthMethod")));
-    addSet(methods, "BindingRule", BINDING_RULE);
-    methods.plain(
+        AclJson.BINDING_RULE.list()::write,
+        call -> new AuthMethodOperations.Rules(call.text("AuthMethod")));
+    methods
+        .write(
+            "ACL.BindingRuleSet",
+            call -> {
+              JsonNode id = call.field("BindingRule").path("ID");
+              BindingRule rule =
+                  call.decode(call.fields("BindingRule"), AclJson.BINDING_RULE::read);
+              return call.run(
+                  id.isMissingNode()
+                      ? new AuthMethodOperations.CreateRule(rule)
+                      : new AuthMethodOperations.UpdateRule(id(id, "binding rule"), rule),
+                  AclJson.BINDING_RULE::write);
+            })
+        .withBodies();
+    methods.write(
         "ACL.BindingRuleDelete",
-        call -> call.send(delete(BINDING_RULE).named(call.text("BindingRuleID"))));
-    methods.plain("ACL.Login", call -> call.send(post("/v1/acl/login"), call.fields("Auth")));
-    methods.plain("ACL.Logout", call -> call.send(post("/v1/acl/logout")));
-  }
-
-  /// Their secrets are in bodies, because the audit log records paths.
-  private static void addLegacyTokens(Methods methods) {
-    methods
-        .withBodies()
-        .on(
-            "ACL.Apply",
-            call ->
-                switch (call.text("Op")) {
-                  case "set" ->
-                      call.send(put(InternalRoutes.LEGACY_TOKENS), call.fields("ACL"))
-                          .thenApply(answer -> answer.tree().path("ID"));
-                  case "delete" ->
-                      call.send(delete(InternalRoutes.LEGACY_TOKENS), call.fields("ACL"))
-                          .thenApply(_ -> NullNode.getInstance());
-                  default -> throw call.unknown("Op");
-                });
-    methods.read(
-        "ACL.Get",
-        "ACLs",
-        call -> post(InternalRoutes.LEGACY_TOKEN).body(Bytes.utf8(call.text("ACL"))));
-    methods.read("ACL.List", "ACLs", _ -> get(InternalRoutes.LEGACY_TOKENS));
-    methods.on(
-        "ACL.Bootstrap",
         call ->
-            call.send(put("/v1/acl/bootstrap"))
-                .thenApply(answer -> ((ObjectNode) answer.tree()).put("Type", "management")));
-  }
+            confirm(
+                call,
+                new AuthMethodOperations.DeleteRule(
+                    id(call.field("BindingRuleID"), "binding rule"))));
 
-  private static HttpEquivalent byIdOrName(Call call, String path, String kind) {
-    String id = call.text(kind + "ID");
-    return id.isEmpty() ? get(path + "name/").named(call.text(kind + "Name")) : get(path).named(id);
-  }
-
-  /// An entry without an id is created.
-  private static void addSet(Methods methods, String kind, String path) {
     methods
-        .withBodies()
-        .plain(
-            "ACL." + kind + "Set",
+        .write(
+            "ACL.Login",
             call ->
-                call.send(
-                    put(path).named(call.field(kind).path("ID").asText()), call.fields(kind)));
+                call.run(
+                    new LoginOperations.Login(
+                        call.capabilities().authMethods(),
+                        call.decode(call.fields("Auth"), LoginOperations.Credentials.JSON::read),
+                        call.sent.agent().ip()),
+                    AclJson.TOKEN::write))
+        .open();
+    methods
+        .write("ACL.Logout", call -> confirm(call, new LoginOperations.Logout(call.secret())))
+        .open();
+  }
+
+  /// An agent creates and replaces a method with the same request.
+  private static CompletableFuture<JsonNode> setAuthMethod(Call call) {
+    AuthMethod method = call.decode(call.fields("AuthMethod"), AclJson.AUTH_METHOD::read);
+    return call.gateway()
+        .read(call.envelope(), new AuthMethodOperations.Get(method.name()), QueryOptions.DEFAULT)
+        .thenCompose(stored ->
+            call.run(
+                stored.value().isEmpty()
+                    ? new AuthMethodOperations.Create(method)
+                    : new AuthMethodOperations.Update(method.name(), method),
+                AclJson.AUTH_METHOD::write));
+  }
+
+  /// Tokens in the form of before Consul 1.4.
+  private static void addLegacyTokens(Methods methods) {
+    Writer<List<Token>> tokens = LegacyTokens.JSON.list()::write;
+    methods
+        .write(
+            "ACL.Apply",
+            call -> {
+              LegacyTokens.Put put = call.decode(call.fields("ACL"), LegacyTokens.PUT::read);
+              return switch (call.text("Op")) {
+                case "set" ->
+                    call.run(put).<JsonNode>thenApply(token -> TextNode.valueOf(token.secret()));
+                case "delete" ->
+                    call.run(new LegacyTokens.Delete(put.secret())).thenApply(Answer::nothing);
+                default -> throw call.unknown("Op");
+              };
+            })
+        .withBodies();
+    methods.read("ACL.Get", "ACLs", tokens, call -> new LegacyTokens.Get(call.text("ACL")));
+    methods.read("ACL.List", "ACLs", tokens, _ -> new LegacyTokens.All());
+    methods
+        .write(
+            "ACL.Bootstrap",
+            call ->
+                bootstrap(call)
+                    .thenApply(answer -> ((ObjectNode) answer.tree()).put("Type", "management")))
+        .open();
   }
 
   /// Replies with the id. Agents do not use the reply.
-  private static void addDelete(Methods methods, String name, String path, String id) {
-    methods.on(
-        name, call -> call.send(delete(path).named(call.text(id))).thenApply(_ -> call.field(id)));
+  private static void addDelete(
+      Methods methods, String type, String kind, Function<AclId, Action<Void>> delete) {
+    methods.write(
+        "ACL." + type + "Delete",
+        call -> {
+          JsonNode id = call.field(type + "ID");
+          return call.run(delete.apply(id(id, kind))).thenApply(_ -> id);
+        });
+  }
+
+  private static CompletableFuture<JsonNode> confirm(Call call, Action<Void> write) {
+    return call.run(write).thenApply(_ -> BooleanNode.TRUE);
+  }
+
+  private static AclId id(JsonNode field, String kind) {
+    return AclJson.parseId(field.asText(), "failed acl " + kind + " lookup");
+  }
+
+  /// The id in a field that selects from a list.
+  private static Optional<AclId> link(Call call, String field) {
+    return Optional.of(call.text(field))
+        .filter(id -> !id.isEmpty())
+        .map(id -> AclJson.parseId(id, "failed acl lookup by " + field));
   }
 }

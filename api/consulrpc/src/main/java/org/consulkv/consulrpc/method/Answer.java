@@ -4,43 +4,74 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
-import org.consulkv.consulrpc.api.ApiResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.jspecify.annotations.Nullable;
 
-/// A response of the API, as the material of a reply.
-///
-/// @param head the response without its body
+/// The result of an operation, as the material of a reply.
+record Answer(long index, ReplicaStatus.Contact contact, JsonBody body) {
+  static final ReplicaStatus.Contact CURRENT = new ReplicaStatus.Contact(true, Duration.ZERO);
 
-record Answer(ApiResponse head, JsonBody body) {
-  boolean isMissing() {
-    return head.status() == 404;
+  /// Writes nil for a missing value.
+  static <T> Writer<Optional<T>> orNil(Writer<T> writer) {
+    return (json, found) -> {
+      if (found.isPresent()) {
+        writer.write(json, found.get());
+      } else {
+        json.writeNull();
+      }
+    };
   }
 
-  /// The body without parsing it; `null` if nothing was found.
-  JsonNode value() {
-    return isMissing() ? NullNode.getInstance() : new POJONode(body);
+  /// Writes nil for an empty list, which agents report as status 404.
+  static <T> Writer<List<T>> nilIfEmpty(Writer<List<T>> writer) {
+    Writer<Optional<List<T>>> optional = orNil(writer);
+    return (json, list) ->
+        optional.write(json, list.isEmpty() ? Optional.empty() : Optional.of(list));
   }
 
-  /// The parsed body, which must be short; `null` if nothing was found.
-  JsonNode tree() {
-    return isMissing() ? NullNode.getInstance() : body.tree();
+  /// The reply of a method that reports nothing.
+  static JsonNode nothing(@Nullable Object result) {
+    return NullNode.getInstance();
   }
 
   /// The fields that the reply to every read has.
-  ObjectNode meta() {
+  static ObjectNode meta(long index, ReplicaStatus.Contact contact) {
     return Call.object()
-        .put("Index", Math.max(1, head.index()))
-        .put("KnownLeader", head.knownLeader())
-        .put("LastContact", head.lastContact().toNanos());
+        .put("Index", Math.max(1, index))
+        .put("KnownLeader", contact.knownLeader())
+        .put("LastContact", contact.last().toNanos());
   }
 
-  /// The reply to a read that has the body in one field.
+  ObjectNode meta() {
+    return meta(index, contact);
+  }
+
+  boolean isMissing() {
+    return body.isNull();
+  }
+
+  /// The result without parsing it.
+  JsonNode value() {
+    return new POJONode(body);
+  }
+
+  /// The parsed result, which must be short.
+  JsonNode tree() {
+    return body.tree();
+  }
+
+  /// The reply to a read that has the result in one field.
   ObjectNode as(String field) {
     return meta().set(field, value());
   }
 
-  /// The reply to a read that has the fields of the body.
+  /// The reply to a read that has the fields of the result.
   ObjectNode inline() {
     return as(WireEncoder.INLINE);
   }

@@ -1,146 +1,383 @@
 package org.consulkv.consulrpc.method;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BinaryNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.util.concurrent.DefaultEventExecutorGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.EventExecutorGroup;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.Quoting;
-import org.consulkv.consulrpc.api.ApiResponse;
-import org.consulkv.consulrpc.api.HttpEquivalent;
+import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.consulrpc.wire.JsonBody;
+import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.node.Agent;
+import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.rpc.CallAllowance;
+import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
+import org.consulkv.server.Capabilities;
+import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Admission;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.Reader;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.state.Indexed;
+import org.jspecify.annotations.Nullable;
 
-/// One call of a Consul agent: its request as JSON, and its way to the API.
+/// One call of a Consul agent, on its way through the gateway. Translations read its request, and
+/// run their operations with it.
 ///
-/// Threading: confined to one step of the call at a time.
+/// Threading: one step at a time. Steps run on the call's loop, or on [CallWorkers] if the request
+/// or the result is long.
+final class Call extends CallRequest implements Admission {
+  /// Keeps the threads of the server port, which also carry Raft, free of validation and reads.
+  private static final EventExecutorGroup LOOPS =
+      new DefaultEventExecutorGroup(
+          Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+          new DefaultThreadFactory("consul-calls", true));
 
-final class Call {
-  private final Methods methods;
-  private final Bytes encoded;
-  private final JsonNode request;
-  private final RpcPeer peer;
-  private final RunningCall running;
+  final Methods methods;
 
-  Call(Methods methods, Bytes encoded, JsonNode request, RpcPeer peer, RunningCall running) {
+  final RunningCall running = new RunningCall();
+  final EventExecutor loop = LOOPS.next();
+  private final CallAllowance allowance = CallAllowance.current();
+  private @Nullable Envelope envelope;
+
+  Call(Methods methods, Method method, ConsulCall sent) {
+    super(method, sent);
     this.methods = methods;
-    this.encoded = encoded;
-    this.request = request;
-    this.peer = peer;
-    this.running = running;
   }
 
-  static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
+  /// Returns the encoded reply, which fails with an [RpcException].
+  RunningCall start() {
+    if (isLong()) {
+      workers().execute(() -> attempt(this::begin));
+    } else {
+      boolean urgent = method.isForOperators() || method.name.equals("Session.Renew");
+      failWith(
+          methods.turns.run(
+              urgent ? address().reserve() : address(),
+              () -> CompletableFuture.runAsync(() -> attempt(this::begin), loop)));
+    }
+    return running;
   }
 
-  static RpcException refused(String message) {
-    return new RpcException(Reason.REFUSED, message);
+  private void begin() {
+    methods.requireHealthy();
+    JsonNode head = head();
+    if (sent.hops() == 0) {
+      method.onArrival.accept(this);
+    }
+    var event =
+        new CallAudit.Call(
+            method.name,
+            head.path("Op").asText(method.writes ? "write" : "read"),
+            sent.agent(),
+            secret(),
+            () -> AuditSubjects.of(head));
+    Function<AuditTrail, CompletableFuture<Bytes>> admit =
+        trail -> {
+          onLoop(() -> admit(trail));
+          return running;
+        };
+    CallAudit audit = agent().rpc().audit();
+    failWith(method.writes ? audit.run(event, admit) : audit.runRead(event, admit));
   }
 
-  /// The request as it was sent.
-  Bytes encoded() {
-    return encoded;
+  private void admit(AuditTrail trail) {
+    Envelope made =
+        Envelope.of(secret(), address(), loop)
+            .auditedBy(trail)
+            .addressedTo(datacenter())
+            .forwardedBy(new CallForwarder(this))
+            .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
+            .guardedBy(this::requireRoom);
+    envelope =
+        method.isForOperators()
+            ? made
+            : made.limitedAs(method.name, method.placement == Placement.LEADER);
+    gateway().admit(made, method.placement, this);
   }
 
-  /// A field of the request; a missing node if it has its zero value.
-  JsonNode field(String name) {
-    return request.path(name);
+  private void requireRoom(Caller caller) {
+    if (sent.request().length() > Method.REQUEST_BYTES && !caller.hasAnyPermission()) {
+      throw new ApiException(
+          ErrorKind.FORBIDDEN,
+          Denial.PHRASE
+              + ": a request of more than "
+              + Method.REQUEST_BYTES
+              + " bytes needs a token with permissions");
+    }
   }
 
-  /// A field that is a map, which the method may change; empty if the request lacks it.
-  ObjectNode fields(String name) {
-    return field(name) instanceof ObjectNode map ? map : object();
+  @Override
+  public void admitted() {
+    gateway().requireDatacenter(envelope());
+    if (isLong()) {
+      workers().execute(() -> attempt(this::translate));
+    } else {
+      ScopedValue.where(CallAllowance.CURRENT, allowance).run(this::translate);
+    }
   }
 
-  /// A new object with those of the named fields that the request has.
-  ObjectNode only(String... names) {
-    ObjectNode part = object();
-    Stream.of(names).filter(request::has).forEach(name -> part.set(name, request.get(name)));
-    return part;
+  private void translate() {
+    var _ = request(); // refuses a malformed one, also if the method reads no field
+    failWith(
+        method
+            .translation
+            .answer(this)
+            .thenAccept(reply -> succeed(WireEncoder.encode(method.reply, reply))));
   }
 
-  String text(String name) {
-    return field(name).asText();
+  void succeed(Bytes reply) {
+    Consumer<Call> action = method.onSuccess;
+    if (action == null || sent.hops() > 0) {
+      running.complete(reply);
+      return;
+    }
+    (isLong() ? workers() : loop)
+        .execute(() ->
+            attempt(() -> {
+              action.accept(this);
+              running.complete(reply);
+            }));
   }
 
-  boolean flag(String name) {
-    return field(name).asBoolean();
+  /// The error of a read may be caused by the shutdown or sickness of this server, so that another
+  /// one must be asked.
+  @Override
+  public void fail(Throwable failure) {
+    if (running.isDone()) {
+      return;
+    }
+    RpcException error = ErrorTexts.toRpc(failure);
+    ErrorKind kind = ErrorTexts.kind(error);
+    RequestGate gate = agent().rpc().gate();
+    if (method.writes && AsyncErrors.cause(failure) instanceof WireEncoder.TooLongException) {
+      error =
+          new RpcException(
+              Reason.REFUSED, "the request was executed, but its reply is too long", error);
+    } else if (!method.writes
+        && kind != ErrorKind.FORBIDDEN
+        && (gate.isStopping() || gate.isDiverting())) {
+      error = new RpcException(Reason.UNREACHABLE, "this server is stopping or not healthy", error);
+    }
+    running.completeExceptionally(error);
   }
 
-  static Bytes bytes(JsonNode field) {
-    return field instanceof BinaryNode binary ? Bytes.owning(binary.binaryValue()) : Bytes.EMPTY;
+  void failWith(CompletableFuture<?> step) {
+    var _ =
+        step.whenComplete((_, failure) -> {
+          if (failure != null) {
+            fail(failure);
+          }
+        });
   }
 
-  /// An unsigned number, as a parameter.
-  static String number(JsonNode field) {
-    return field.isNumber() ? field.asText() : "0";
+  private void attempt(Runnable step) {
+    try {
+      ScopedValue.where(CallAllowance.CURRENT, allowance).run(step);
+    } catch (RuntimeException failure) {
+      fail(failure);
+    }
+  }
+
+  private void onLoop(Runnable step) {
+    if (loop.inEventLoop()) {
+      attempt(step);
+    } else {
+      loop.execute(() -> attempt(step));
+    }
+  }
+
+  private CallerId address() {
+    return CallerId.ofAddress(sent.agent().ip());
+  }
+
+  private Executor workers() {
+    return CallWorkers.of(address());
+  }
+
+  /// Runs a read with the options of the request, also as a blocking query.
+  ///
+  /// @param writer a constant or a record, so that equal reads share their result
+  <T> CompletableFuture<Answer> read(Read<T> read, Writer<T> writer) {
+    QueryOptions options = options();
+    JsonNode index = head().path("MinQueryIndex");
+    if (blocks()) {
+      options =
+          options.blocking(
+              index.canConvertToLong() ? index.asLong() : Long.MAX_VALUE,
+              Duration.ofNanos(methods.waits.nanos(maxWait())));
+    }
+    return read(read, options, writer);
+  }
+
+  /// As [#read(Read, Writer)], without a wait for changes.
+  <T> CompletableFuture<Answer> readNow(Read<T> read, Writer<T> writer) {
+    return read(read, options(), writer);
+  }
+
+  private <T> CompletableFuture<Answer> read(Read<T> read, QueryOptions options, Writer<T> writer) {
+    var answer = new CompletableFuture<Answer>();
+    methods.queries.add(1);
+    gateway()
+        .read(
+            envelope(),
+            read,
+            options,
+            new Result.Encoder<>(writer),
+            new Reader<>() {
+              @Override
+              public void answer(Indexed<Result> result, Freshness freshness) {
+                deliver(result, freshness, answer);
+              }
+
+              @Override
+              public void fail(RuntimeException failure) {
+                answer.completeExceptionally(failure);
+              }
+
+              @Override
+              public void waiting(ParkedQuery wait) {
+                cancelWithCall(wait::cancel);
+              }
+            });
+    return answer;
+  }
+
+  /// Reports that the call waits without a thread, and ends the wait if the agent cancels the call.
+  void cancelWithCall(Runnable cancel) {
+    var _ =
+        running.whenComplete((_, _) -> {
+          if (running.isCancelled()) {
+            loop.execute(cancel);
+          }
+        });
+    running.beginWait();
+  }
+
+  /// Runs an action. The future completes on the loop.
+  <R extends @Nullable Object> CompletableFuture<R> run(Action<R> action) {
+    return follow(gateway().execute(envelope(), action, options()));
+  }
+
+  /// Runs an action whose result is the whole reply.
+  <R> CompletableFuture<JsonNode> run(Action<R> action, Writer<R> writer) {
+    return answer(run(action), writer).thenApply(Answer::value);
+  }
+
+  /// Continues on the loop, because a future may complete on a thread of the log.
+  <R extends @Nullable Object> CompletableFuture<R> follow(CompletableFuture<R> future) {
+    return future.isDone() ? future : future.whenCompleteAsync((_, _) -> {}, loop);
+  }
+
+  /// Writes a result that no other call shares.
+  <R> CompletableFuture<Answer> answer(CompletableFuture<R> result, Writer<R> writer) {
+    return follow(result)
+        .thenCompose(value -> {
+          var answer = new CompletableFuture<Answer>();
+          deliver(
+              new Indexed<>(1, new Result.Encoder<>(writer).encode(value, false)),
+              envelope().freshness(),
+              answer);
+          return answer;
+        });
+  }
+
+  private void deliver(Indexed<Result> result, Freshness freshness, CompletableFuture<Answer> to) {
+    ReplicaStatus.Contact contact = methods.contact(freshness);
+    failWith(
+        AsyncErrors.attempt(() -> result.value().body(workers(), !method.writes))
+            .thenAccept(body -> convert(new Answer(result.index(), contact, body), to)));
+  }
+
+  /// A long body counts as output until its reply is built, so that more are refused while too many
+  /// wait. The step on the loop lets the translation add its steps before the worker runs them.
+  private void convert(Answer answer, CompletableFuture<Answer> to) {
+    JsonBody body = answer.body();
+    if (body.length() <= MemoryBudget.SMALL_BYTES) {
+      to.complete(answer);
+      return;
+    }
+    OutputBudget.Charge charge =
+        OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(body, body.length()));
+    loop.execute(() ->
+        workers()
+            .execute(() -> {
+              try {
+                to.complete(answer);
+              } finally {
+                charge.end();
+              }
+            }));
+  }
+
+  Agent agent() {
+    return methods.agent;
+  }
+
+  Gateway gateway() {
+    return methods.server.gateway();
+  }
+
+  Capabilities capabilities() {
+    return methods.server.capabilities();
+  }
+
+  Envelope envelope() {
+    return Objects.requireNonNull(envelope, "the call has not reached the gateway");
+  }
+
+  Caller caller() {
+    return Objects.requireNonNull(envelope().caller(), "the call is not authenticated yet");
+  }
+
+  /// Empty for the anonymous token. The server's default token never applies.
+  String secret() {
+    return method.secret.apply(this);
   }
 
   /// The datacenter that the call is for.
   String datacenter() {
-    return text("Datacenter").isEmpty() ? methods.datacenter() : text("Datacenter");
+    String named =
+        sent.datacenter().isEmpty() ? head().path("Datacenter").asText() : sent.datacenter();
+    return named.isEmpty() ? methods.datacenter : named;
   }
 
-  /// Whether the call is for another datacenter, whose servers may not serve Consul's agents.
   boolean isRemote() {
-    return !datacenter().equals(methods.datacenter());
+    return !datacenter().equals(methods.datacenter);
   }
 
-  RpcException unknown(String field) {
-    return refused("unknown " + field + " " + Quoting.go(text(field)));
-  }
-
-  /// Sends a read with the options of the request. Status 404 with an index is no failure.
-  CompletableFuture<Answer> read(HttpEquivalent read) {
-    return read(read, text("Filter"));
-  }
-
-  /// Sends a read with another filter than that of the request.
-  CompletableFuture<Answer> read(HttpEquivalent read, String filter) {
-    return send(withOptions(read, filter), head -> head.status() == 404 && head.index() != 0);
-  }
-
-  /// Adds the options of a read: consistency, blocking and the filter.
-  HttpEquivalent withOptions(HttpEquivalent read) {
-    return withOptions(read, text("Filter"));
-  }
-
-  private HttpEquivalent withOptions(HttpEquivalent read, String filter) {
-    return read.with("index", text("MinQueryIndex"))
-        .with("wait", field("MaxQueryTime").isMissingNode() ? "" : text("MaxQueryTime") + "ns")
-        .with("stale", flag("AllowStale") && !flag("RequireConsistent"))
-        .with("consistent", flag("RequireConsistent"))
-        .with("filter", filter);
-  }
-
-  CompletableFuture<Answer> send(HttpEquivalent sent, JsonNode body) {
-    return send(sent.body(JsonBody.print(body)));
-  }
-
-  /// Sends a request with the token of the call, to its datacenter. Fails unless the status is 200.
-  CompletableFuture<Answer> send(HttpEquivalent sent) {
-    return send(sent, _ -> false);
-  }
-
-  /// @param expected selects other responses that are no failure
-  CompletableFuture<Answer> send(HttpEquivalent sent, Predicate<ApiResponse> expected) {
-    return sendAs(text("Token"), sent, expected);
-  }
-
-  CompletableFuture<Answer> sendAs(
-      String token, HttpEquivalent sent, Predicate<ApiResponse> expected) {
-    sent.token(token).with("dc", isRemote() ? datacenter() : "");
-    return methods
-        .api()
-        .send(sent, peer, running)
-        .thenCompose(
-            response -> methods.answer(expected.test(response) ? response : response.requireOk()));
+  /// The node for which the agent may act; empty if it is unknown.
+  String node(String claimed) {
+    return sent.agent().server()
+        ? claimed
+        : agent().claims().orElseThrow().clientAgent(sent.agent(), claimed);
   }
 }

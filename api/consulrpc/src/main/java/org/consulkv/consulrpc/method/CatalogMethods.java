@@ -1,30 +1,58 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
-import static org.consulkv.consulrpc.api.HttpEquivalent.get;
-import static org.consulkv.consulrpc.api.HttpEquivalent.post;
-import static org.consulkv.consulrpc.api.HttpEquivalent.put;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.route.InternalRoutes;
-import org.consulkv.consulrpc.route.RegisteredProxies;
+import java.util.stream.Stream;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireDecoder;
-import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.node.metrics.ServiceCounters;
+import org.consulkv.server.discovery.catalog.CatalogJson;
+import org.consulkv.server.discovery.catalog.CatalogReads;
+import org.consulkv.server.discovery.catalog.CatalogSelectors;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.GatewayJson;
+import org.consulkv.server.discovery.catalog.HealthReads;
+import org.consulkv.server.discovery.catalog.HealthReads.CheckSelection;
+import org.consulkv.server.discovery.catalog.HealthReads.Target;
+import org.consulkv.server.discovery.catalog.InstanceJson;
+import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.ProxyJson;
-import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.discovery.catalog.RegisterBody;
+import org.consulkv.server.discovery.catalog.WanAddresses;
+import org.consulkv.server.discovery.coordinate.CoordinateJson;
+import org.consulkv.server.discovery.coordinate.CoordinateOperations;
+import org.consulkv.server.discovery.overview.DumpReads;
+import org.consulkv.server.format.filter.Filter;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.state.catalog.CatalogQueries.Instance;
+import org.consulkv.state.catalog.CatalogQueries.NodeServices;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Proxy;
+import org.consulkv.state.catalog.Service;
+import org.consulkv.state.coordinate.NodeCoordinate;
 
-/// The catalog, health, coordinates and prepared queries.
+/// The catalog, health and coordinates.
 final class CatalogMethods {
-  private static final String QUERY = "/v1/query/";
+  /// The read of a subscription. It is a method so that it is forwarded like the others.
+  static final String SUBSCRIPTION = "Subscription.Read";
 
-  /// A filter, because a leader of release 1.0 would ignore a new parameter.
   private static final String NOT_CRITICAL = "not Checks.Status == critical";
+  private static final Writer<List<Health>> HEALTH = InstanceJson.HEALTH.list()::write;
+  private static final Writer<List<Instance>> INSTANCES = InstanceJson.FLAT.list()::write;
 
   private CatalogMethods() {}
 
@@ -33,198 +61,270 @@ final class CatalogMethods {
     addCatalog(methods);
     addHealth(methods);
     addCoordinates(methods);
-    addQueries(methods);
   }
 
-  /// An agent compares what it reads here with what it has registered; nil and empty differ. The
-  /// HTTP API merges them, which is enough for a client that asks about another datacenter.
+  /// An agent compares what it reads here with what it has registered; nil and empty differ.
   private static void addAntiEntropy(Methods methods, RegisteredProxies proxies) {
-    methods.withBodies().silent("Catalog.Register", call -> register(call, proxies));
-    methods.silent(
+    methods
+        .write("Catalog.Register", CatalogMethods::register)
+        .withBodies()
+        .onSuccess(call -> remember(call, proxies));
+    methods.write(
         "Catalog.Deregister",
         call ->
-            call.send(put("/v1/catalog/deregister"), call.only("Node", "ServiceID", "CheckID")));
+            change(
+                call,
+                call.decode(call.only("Node", "ServiceID", "CheckID"), RegisterBody::deregister)));
+    JsonMapping<Service> service =
+        CatalogJson.STORED_SERVICE
+            .always("TaggedAddresses")
+            .without("Proxy")
+            .computed("Proxy", JsonTypes.DOCUMENT, proxies::json);
+    JsonMapping<NodeServices> asRegistered =
+        JsonMapping.of(NodeServices.class)
+            .field("Node", CatalogJson.NODE)
+            .field("Services", service.list());
     methods.read(
         "Catalog.NodeServiceList",
         "NodeServices",
-        call ->
-            ofNode(
-                call,
-                call.isRemote() ? "/v1/catalog/node-services/" : InternalRoutes.NODE_SERVICES));
+        Answer.orNil(asRegistered::write),
+        CatalogMethods::node);
     methods.read(
         "Health.NodeChecks",
         "HealthChecks",
-        call -> ofNode(call, call.isRemote() ? "/v1/health/node/" : InternalRoutes.NODE_CHECKS));
+        CatalogJson.STORED_CHECK.list()::write,
+        call -> checks(call, new CheckSelection.OnNode(call.required("Node"))));
   }
 
-  private static CompletableFuture<Answer> register(Call call, RegisteredProxies proxies) {
+  private static CompletableFuture<JsonNode> register(Call call) {
     ObjectNode body =
         call.only(
-            "ID",
-            "Node",
-            "Address",
-            "TaggedAddresses",
-            "NodeMeta",
-            "Locality",
-            "SkipNodeUpdate",
-            "Service",
-            "Check",
-            "Checks");
-    JsonNode service = call.field("Service");
-    if (!(service.path("Proxy") instanceof ObjectNode proxy)) {
-      return call.send(put("/v1/catalog/register"), body);
+                "ID",
+                "Node",
+                "Address",
+                "TaggedAddresses",
+                "NodeMeta",
+                "Locality",
+                "SkipNodeUpdate",
+                "Service",
+                "Check",
+                "Checks")
+            .deepCopy();
+    if (body.at("/Service/Proxy") instanceof ObjectNode proxy) {
+      removeCentralUpstreams(proxy, sentProxy(call));
     }
-    JsonNode sent = WireDecoder.decode(Shape.Scalar.ANY, call.encoded()).at("/Service/Proxy");
-    // An upstream that only a configuration entry has is not valid in the catalog.
+    return change(
+        call, call.decode(body, fields -> RegisterBody.register(fields, call.datacenter())));
+  }
+
+  private static CompletableFuture<JsonNode> change(Call call, RegisterBody<?> body) {
+    return call.run(new CatalogWrites.Change(body.command(), false)).thenApply(Answer::nothing);
+  }
+
+  private static JsonNode sentProxy(Call call) {
+    return WireDecoder.decode(Shape.Scalar.ANY, call.sent.request()).at("/Service/Proxy");
+  }
+
+  /// An upstream that only a configuration entry has is not valid in the catalog.
+  private static void removeCentralUpstreams(ObjectNode proxy, JsonNode sent) {
     for (int i = proxy.path("Upstreams").size() - 1; i >= 0; i--) {
       if (sent.path("Upstreams").path(i).path("CentrallyConfigured").asBoolean()) {
         proxy.withArrayProperty("Upstreams").remove(i);
       }
     }
-    return call.send(put("/v1/catalog/register"), body)
-        .thenApplyAsync(
-            answer -> {
-              if (!call.isRemote()) {
-                proxies.remember(
-                    call.text("Node"),
-                    service.path("ID").asText(),
-                    stored(proxy),
-                    JsonBody.print(sent).toUtf8());
-              }
-              return answer;
-            },
-            CallWorkers::execute);
   }
 
-  private static Proxy stored(ObjectNode accepted) {
-    try {
-      return ProxyJson.PROXY.read(JsonBody.print(accepted).shared());
-    } catch (JsonDecodeException e) {
-      throw new IllegalStateException("the catalog has accepted invalid settings of a proxy", e);
+  private static void remember(Call call, RegisteredProxies proxies) {
+    if (!call.isRemote() && call.field("Service").path("Proxy") instanceof ObjectNode proxy) {
+      JsonNode sent = sentProxy(call);
+      removeCentralUpstreams(proxy, sent);
+      Proxy stored = call.decode(proxy, ProxyJson.PROXY::read);
+      proxies.remember(
+          call.text("Node"),
+          call.field("Service").path("ID").asText(),
+          stored,
+          JsonBody.print(sent).toUtf8());
     }
   }
 
   private static void addCatalog(Methods methods) {
-    methods.plain("Catalog.ListDatacenters", call -> call.send(get("/v1/catalog/datacenters")));
-    methods.read("Catalog.ListNodes", "Nodes", call -> list(call, get("/v1/catalog/nodes")));
+    methods
+        .query(
+            "Catalog.ListDatacenters",
+            call ->
+                call.answer(
+                        call.agent().datacenters(),
+                        JsonTypes.TEXT.from(DatacenterCoordinates::datacenter).list()::write)
+                    .thenApply(Answer::value))
+        .open();
     methods.read(
+        "Catalog.ListNodes",
+        "Nodes",
+        CatalogJson.NODE.list()::write,
+        call ->
+            new CatalogReads.Nodes(
+                list(call, call.filter(CatalogSelectors.NODE)), addresses(call)));
+    methods.<Map<String, SortedSet<String>>>read(
         "Catalog.ListServices",
         "Services",
-        call -> withNodeMeta(call, get("/v1/catalog/services")));
-    methods.read("Catalog.ServiceList", "Services", _ -> get(InternalRoutes.SERVICE_NAMES));
-    methods.read(
-        "Catalog.ServiceNodes",
-        "ServiceNodes",
+        Json::value,
         call ->
-            call.text("ServiceAddress").isEmpty()
-                ? instances(
-                    call, call.flag("Connect") ? "/v1/catalog/connect/" : "/v1/catalog/service/")
-                : get(InternalRoutes.AT_ADDRESS).named(call.text("ServiceAddress")));
-    methods.read("Catalog.NodeServices", "NodeServices", call -> ofNode(call, "/v1/catalog/node/"));
+            nodeMeta(call).isEmpty() && call.text("Filter").isEmpty()
+                ? new CatalogReads.Services()
+                : new CatalogReads.SelectedServices(
+                    nodeMeta(call), call.filter(CatalogSelectors.INSTANCE)));
+    methods.<Map<String, SortedSet<String>>>read(
+        "Catalog.ServiceList",
+        "Services",
+        (json, tags) -> MeshMethods.NAMES.write(json, List.copyOf(tags.keySet())),
+        _ -> new CatalogReads.Services());
+    var counters = new ServiceCounters(methods.agent.metrics());
+    methods.query(
+        "Catalog.ServiceNodes",
+        call -> instances(call, counters).thenApply(answer -> answer.as("ServiceNodes")));
+    methods.read(
+        "Catalog.NodeServices",
+        "NodeServices",
+        Answer.orNil(InstanceJson.NODE_SERVICES::write),
+        CatalogMethods::node);
     methods.read(
         "Catalog.GatewayServices",
         "Services",
-        call -> get("/v1/catalog/gateway-services/").named(call.text("ServiceName")));
+        Answer.orNil(GatewayJson.SERVICE.list()::write),
+        call -> new CatalogReads.GatewayServices(call.required("ServiceName")));
+  }
+
+  private static CatalogReads.OneNode node(Call call) {
+    return new CatalogReads.OneNode(
+        call.required("Node"), call.filter(CatalogSelectors.SERVICE), addresses(call));
+  }
+
+  private static CompletableFuture<Answer> instances(Call call, ServiceCounters counters) {
+    if (!call.text("ServiceAddress").isEmpty()) {
+      return call.read(new DumpReads.AtAddress(call.text("ServiceAddress")), INSTANCES);
+    }
+    String name = call.required("ServiceName");
+    var read =
+        new CatalogReads.Instances(
+            name,
+            call.flag("Connect"),
+            tags(call),
+            list(call, call.filter(CatalogSelectors.INSTANCE)),
+            addresses(call));
+    if (!read.connect()) {
+      counters.count(name, read.tags());
+      counters.countIfMissing(name, call.gateway(), call.caller(), call.loop);
+    }
+    return call.read(read, INSTANCES);
   }
 
   private static void addHealth(Methods methods) {
-    methods.on("Health.ServiceNodes", call -> health(call).thenApply(answer -> answer.as("Nodes")));
+    Writer<List<Check>> checks = CatalogJson.CHECK.list()::write;
+    methods.read("Health.ServiceNodes", "Nodes", HEALTH, CatalogMethods::health);
+    methods.query(
+        SUBSCRIPTION,
+        call ->
+            call.read(health(call), HEALTH)
+                .thenApply(answer ->
+                    new POJONode(
+                        new MsgWriter()
+                            .integer(Math.max(1, answer.index()))
+                            .raw(answer.body().json())
+                            .toBytes())));
     methods.read(
         "Health.ServiceChecks",
         "HealthChecks",
-        call -> list(call, get("/v1/health/checks/").named(call.text("ServiceName"))));
+        checks,
+        call -> checks(call, new CheckSelection.OfService(call.required("ServiceName"))));
     methods.read(
         "Health.ChecksInState",
         "HealthChecks",
-        call -> list(call, get("/v1/health/state/").named(call.text("State"))));
+        checks,
+        call ->
+            checks(
+                call,
+                new CheckSelection.InState(
+                    Optional.of(call.required("State")).filter(it -> !it.equals("any")))));
+  }
+
+  private static HealthReads.Checks checks(Call call, CheckSelection selection) {
+    return new HealthReads.Checks(selection, list(call, call.filter(CatalogSelectors.CHECK)));
   }
 
   /// Filters by health for agents of Consul 1.19 and later, which do not do that themselves.
-  private static CompletableFuture<Answer> health(Call call) {
-    String target =
-        call.flag("Connect") ? "connect/" : call.flag("Ingress") ? "ingress/" : "service/";
-    HttpEquivalent request = instances(call, "/v1/health/" + target);
-    String filter = call.text("Filter");
-    return switch (call.text("HealthFilterType")) {
-      case "" -> call.read(request);
-      case "1" ->
-          call.read(request, NOT_CRITICAL + (filter.isEmpty() ? "" : " and (" + filter + ")"));
-      case "2" -> call.read(request.with("passing", true));
-      default -> throw call.unknown("HealthFilterType");
-    };
+  private static HealthReads.Instances health(Call call) {
+    Target target =
+        call.flag("Connect")
+            ? Target.CONNECT
+            : call.flag("Ingress") ? Target.INGRESS : Target.DIRECT;
+    String given = call.text("Filter");
+    String filter =
+        switch (call.text("HealthFilterType")) {
+          case "", "2" -> given;
+          case "1" -> NOT_CRITICAL + (given.isEmpty() ? "" : " and (" + given + ")");
+          default -> throw call.unknown("HealthFilterType");
+        };
+    return new HealthReads.Instances(
+        call.required("ServiceName"),
+        target,
+        call.text("HealthFilterType").equals("2"),
+        tags(call),
+        list(call, Filter.parse(filter, CatalogSelectors.HEALTH)),
+        addresses(call));
   }
 
   private static void addCoordinates(Methods methods) {
-    methods.silent(
+    methods.write(
         "Coordinate.Update",
-        call -> call.send(put("/v1/coordinate/update"), call.only("Node", "Segment", "Coord")));
-    methods.read("Coordinate.ListNodes", "Coordinates", _ -> get("/v1/coordinate/nodes"));
-    methods.read("Coordinate.Node", "Coordinates", call -> ofNode(call, "/v1/coordinate/node/"));
-    methods.plain(
-        "Coordinate.ListDatacenters", call -> call.send(get("/v1/coordinate/datacenters")));
-  }
-
-  private static void addQueries(Methods methods) {
-    methods.withBodies().on("PreparedQuery.Apply", CatalogMethods::changeQuery);
-    methods.read("PreparedQuery.List", "Queries", _ -> get("/v1/query"));
-    methods.read("PreparedQuery.Get", "Queries", call -> get(QUERY).named(call.text("QueryID")));
-    methods.on(
-        "PreparedQuery.Explain",
-        call -> call.read(query(call, "/explain")).thenApply(Answer::inline));
-    methods.on(
-        "PreparedQuery.Execute",
         call ->
-            call.read(
-                    query(call, "/execute")
-                        .with("limit", call.text("Limit"))
-                        .with("connect", call.text("Connect"))
-                        .with("near", call.field("Source").path("Node").asText())
-                        .from(
-                            call.field("Agent").path("Node").asText(),
-                            call.field("Source").path("Ip").asText()))
-                .thenApply(Answer::inline));
+            call.run(
+                    new CoordinateOperations.Update(
+                        call.capabilities().coordinates(),
+                        call.decode(
+                            call.only("Node", "Segment", "Coord"), CoordinateJson.NODE::read),
+                        false))
+                .thenApply(Answer::nothing));
+    Writer<List<NodeCoordinate>> coordinates = CoordinateJson.NODE.list()::write;
+    methods.read(
+        "Coordinate.ListNodes", "Coordinates", coordinates, _ -> new CoordinateOperations.All(""));
+    methods.read(
+        "Coordinate.Node",
+        "Coordinates",
+        Answer.nilIfEmpty(coordinates),
+        call -> new CoordinateOperations.OfNode(call.text("Node"), ""));
+    methods
+        .query(
+            "Coordinate.ListDatacenters",
+            call ->
+                call.answer(call.agent().datacenters(), DatacenterCoordinates.JSON.list()::write)
+                    .thenApply(Answer::value))
+        .open();
   }
 
-  private static HttpEquivalent query(Call call, String action) {
-    if (call.text("QueryIDOrName").isEmpty()) {
-      throw Call.refused("Query not found");
-    }
-    return get(QUERY).named(call.text("QueryIDOrName") + action);
+  private static List<String> tags(Call call) {
+    return call.flag("TagFilter")
+        ? Stream.concat(
+                Call.texts(call.field("ServiceTags")).stream(),
+                Stream.of(call.text("ServiceTag")).filter(tag -> !tag.isEmpty()))
+            .toList()
+        : List.of();
   }
 
-  private static CompletableFuture<JsonNode> changeQuery(Call call) {
-    ObjectNode query = call.fields("Query");
-    JsonNode id = query.path("ID");
-    return switch (call.text("Op")) {
-      case "create" -> call.send(post("/v1/query"), query).thenApply(it -> it.tree().path("ID"));
-      case "update" -> call.send(put(QUERY).named(id.asText()), query).thenApply(_ -> id);
-      case "delete" -> call.send(delete(QUERY).named(id.asText())).thenApply(_ -> id);
-      default -> throw call.unknown("Op");
-    };
+  private static <T> ListOptions<T> list(Call call, Filter<T> filter) {
+    String near = call.field("Source").path("Node").asText();
+    return new ListOptions<>(nodeMeta(call), filter, near.equals("_agent") ? call.node("") : near);
   }
 
-  private static HttpEquivalent ofNode(Call call, String path) {
-    return get(path).named(call.text("Node"));
-  }
-
-  private static HttpEquivalent instances(Call call, String path) {
-    HttpEquivalent request = list(call, get(path).named(call.text("ServiceName")));
-    if (call.flag("TagFilter")) {
-      call.field("ServiceTags").forEach(tag -> request.always("tag", tag.asText()));
-      request.with("tag", call.text("ServiceTag"));
-    }
-    return request;
-  }
-
-  private static HttpEquivalent list(Call call, HttpEquivalent request) {
-    return withNodeMeta(call, request).with("near", call.field("Source").path("Node").asText());
-  }
-
-  private static HttpEquivalent withNodeMeta(Call call, HttpEquivalent request) {
+  private static Map<String, String> nodeMeta(Call call) {
+    Map<String, String> meta = new LinkedHashMap<>();
     call.field("NodeMetaFilters")
         .properties()
-        .forEach(
-            pair -> request.always("node-meta", pair.getKey() + ":" + pair.getValue().asText()));
-    return request;
+        .forEach(pair -> meta.put(pair.getKey(), pair.getValue().asText()));
+    return meta;
+  }
+
+  /// Consul's agents translate addresses themselves.
+  private static WanAddresses addresses(Call call) {
+    return new WanAddresses("", call.datacenter());
   }
 }

@@ -1,71 +1,94 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
-import static org.consulkv.consulrpc.api.HttpEquivalent.get;
-import static org.consulkv.consulrpc.api.HttpEquivalent.put;
-
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.text.Excerpts;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.route.InternalRoutes;
+import org.consulkv.config.definition.ProxyDefaults;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.format.json.ConfigJson;
+import org.consulkv.server.format.json.Json;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.server.mesh.configentry.ConfigAnswers;
+import org.consulkv.server.mesh.configentry.ConfigEntries;
+import org.consulkv.server.mesh.configentry.ConfigOperations;
+import org.consulkv.server.mesh.configentry.ConfigSelectors;
+import org.consulkv.server.mesh.configentry.ProxyDefaultsRead;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.jspecify.annotations.Nullable;
 
 /// Configuration entries. Their bodies are byte strings with further MessagePack values inside, and
 /// an entry of the kind `proxy-defaults` is in a byte string of its own.
 final class ConfigMethods {
-  private static final String CONFIG = "/v1/config/";
 
   /// The field in which agents of Consul 1.16 name upstreams.
   private static final String BY_SERVICE_NAME = "UpstreamServiceNames";
+
+  private static final Writer<ConfigEntry> ENTRY =
+      (json, entry) -> ConfigJson.entry(json, ConfigAnswers.of(entry));
+  private static final Writer<Optional<ConfigEntry>> ONE = Answer.orNil(ENTRY);
+  private static final Writer<List<ConfigEntry>> LIST =
+      (json, entries) -> {
+        json.writeStartArray();
+        for (ConfigEntry entry : entries) {
+          ENTRY.write(json, entry);
+        }
+        json.writeEndArray();
+      };
+
+  /// Writes the defaults that an agent merges into the registration of a proxy or gateway.
+  ///
+  /// @param service the one that the proxy is for
+  /// @param mode of the proxy as it was registered
+  /// @param gateway the mode in which the proxy uses mesh gateways, as it was registered
+  private record Defaults(String service, List<String> upstreams, String mode, String gateway)
+      implements Writer<List<ConfigEntry>> {
+    @Override
+    public void write(JsonGenerator json, List<ConfigEntry> entries) throws IOException {
+      Json.value(json, ProxyDefaults.of(entries).resolve(service, upstreams, mode, gateway));
+    }
+  }
 
   private ConfigMethods() {}
 
   static void addTo(Methods methods) {
     methods
+        .write("ConfigEntry.Apply", ConfigMethods::apply)
         .withBodies()
-        .on(
-            "ConfigEntry.Apply",
-            ConfigMethods::request,
-            call -> apply(call).thenApply(Answer::value));
-    methods.on(
-        "ConfigEntry.Delete",
-        ConfigMethods::request,
-        call ->
-            call.send(
-                    delete(CONFIG)
-                        .named(kind(call) + "/" + name(call))
-                        .with("cas", indexToDelete(call)))
-                .thenApply(answer -> deleted(call, answer)));
-    methods.on(
+        .decodedBy(ConfigMethods::request);
+    methods.write("ConfigEntry.Delete", ConfigMethods::delete).decodedBy(ConfigMethods::request);
+    methods.query(
         "ConfigEntry.Get",
-        call -> {
-          if (call.text("Name").isEmpty()) {
-            throw Call.refused("Name: must not be empty");
-          }
-          return call.read(get(CONFIG).named(kind(call) + "/" + call.text("Name")))
-              .thenApply(answer -> one(kind(call), answer));
-        });
-    methods.on(
-        "ConfigEntry.List",
         call ->
-            call.read(get(CONFIG).named(call.text("Kind").isEmpty() ? "" : kind(call)))
-                .thenApply(answer -> list(call.text("Kind"), answer)));
-    methods.on("ConfigEntry.ResolveServiceConfig", ConfigMethods::resolve);
+            call.read(new ConfigOperations.Get(kind(call), call.required("Name")), ONE)
+                .thenApply(answer -> one(kind(call), answer)));
+    methods.query(
+        "ConfigEntry.List",
+        call -> {
+          String kind = call.text("Kind").isEmpty() ? "" : kind(call);
+          return call.read(
+                  new ConfigOperations.OfKind(kind, call.filter(ConfigSelectors.of(kind))), LIST)
+              .thenApply(answer -> list(kind, answer));
+        });
+    methods.query("ConfigEntry.ResolveServiceConfig", ConfigMethods::resolve);
   }
 
   /// Returns the request with the fields `Kind` and `Entry`.
@@ -74,7 +97,7 @@ final class ConfigMethods {
         WireDecoder.values(bytes(WireDecoder.values(encoded, 1).getFirst()), 2);
     String kind = bytes(parts.getFirst()).toUtf8();
     if (!(parts.get(1) instanceof MsgMap map)) {
-      throw Call.refused("malformed request: the body has the wrong type");
+      throw ApiException.refused("malformed request: the body has the wrong type");
     }
     Object entry = map.entries().get("Entry");
     var request = (ObjectNode) WireDecoder.convert(Shapes.of("ConfigEntry.Apply.request"), "", map);
@@ -90,14 +113,15 @@ final class ConfigMethods {
     if (value instanceof Bytes bytes) {
       return bytes;
     }
-    throw Call.refused("malformed request: the body has the wrong type");
+    throw ApiException.refused("malformed request: the body has the wrong type");
   }
 
   /// The names of the other shapes begin with a capital letter.
   private static Shape shape(String kind) {
     return Shapes.find(kind)
         .filter(_ -> Character.isLowerCase(kind.charAt(0)))
-        .orElseThrow(() -> Call.refused("invalid config entry kind: " + Excerpts.ends(kind, 64)));
+        .orElseThrow(
+            () -> ApiException.refused("invalid config entry kind: " + Excerpts.ends(kind, 64)));
   }
 
   private static String kind(Call call) {
@@ -107,38 +131,44 @@ final class ConfigMethods {
 
   /// The only entry of the kind `mesh` has no field for its name.
   private static String name(Call call) {
-    return call.text("Kind").equals("mesh") ? "mesh" : call.field("Entry").path("Name").asText();
+    return call.text("Kind").equals("mesh")
+        ? "mesh"
+        : Call.required(call.field("Entry").path("Name"), "Name");
   }
 
-  private static String index(Call call) {
-    return Call.number(call.field("Entry").path("ModifyIndex"));
+  private static long index(Call call) {
+    return call.field("Entry").path("ModifyIndex").asLong();
   }
 
-  private static String indexToDelete(Call call) {
-    return switch (call.text("Op")) {
-      case "", "delete" -> "";
-      case "delete-cas" -> index(call);
-      default -> throw call.unknown("Op");
-    };
-  }
-
-  private static CompletableFuture<Answer> apply(Call call) {
-    HttpEquivalent request =
+  private static CompletableFuture<JsonNode> apply(Call call) {
+    OptionalLong expectedIndex =
         switch (call.text("Op")) {
-          case "", "upsert" -> put("/v1/config");
-          case "upsert-cas" -> put("/v1/config").always("cas", index(call));
+          case "", "upsert" -> OptionalLong.empty();
+          case "upsert-cas" -> OptionalLong.of(index(call));
           default -> throw call.unknown("Op");
         };
-    ObjectNode entry = call.fields("Entry").put("Kind", kind(call));
-    return call.send(request, entry.remove(List.of("CreateIndex", "ModifyIndex")));
+    ObjectNode fields =
+        call.fields("Entry").put("Kind", kind(call)).remove(List.of("CreateIndex", "ModifyIndex"));
+    try {
+      ConfigEntry entry = ConfigEntries.parse(ConfigJson.read(call.document(fields)));
+      return call.run(new ConfigOperations.Put(entry, expectedIndex))
+          .thenApply(BooleanNode::valueOf);
+    } catch (JsonDecodeException e) {
+      throw Call.malformed(e);
+    }
   }
 
   /// Only agents that send `delete-cas` know the field `Deleted`.
-  private static JsonNode deleted(Call call, Answer answer) {
-    return call.text("Op").equals("delete-cas")
-        ? new POJONode(
-            new MsgWriter().map(1).text("Deleted").bool(answer.tree().asBoolean()).toBytes())
-        : NullNode.getInstance();
+  private static CompletableFuture<JsonNode> delete(Call call) {
+    var delete = new ConfigOperations.Delete(kind(call), name(call));
+    return switch (call.text("Op")) {
+      case "", "delete" -> call.run(delete).thenApply(Answer::nothing);
+      case "delete-cas" ->
+          call.run(new ConfigOperations.CompareAndDelete(delete, index(call)))
+              .thenApply(deleted ->
+                  new POJONode(new MsgWriter().map(1).text("Deleted").bool(deleted).toBytes()));
+      default -> throw call.unknown("Op");
+    };
   }
 
   private static JsonNode one(String kind, Answer answer) {
@@ -182,19 +212,22 @@ final class ConfigMethods {
   /// Agents of different releases name the upstreams in different fields, and expect them back in
   /// the corresponding one.
   private static CompletableFuture<JsonNode> resolve(Call call) {
-    HttpEquivalent request =
-        get(InternalRoutes.SERVICE_CONFIG)
-            .named(call.text("Name"))
-            .with("mode", call.text("Mode"))
-            .with("gateway", call.field("MeshGateway").path("Mode").asText());
-    call.field("Upstreams").forEach(name -> request.always("upstream", name.asText()));
-    call.field("UpstreamIDs").forEach(id -> request.always("upstream", id.path("ID").asText()));
+    List<String> upstreams = new ArrayList<>(Call.texts(call.field("Upstreams")));
+    call.field("UpstreamIDs").forEach(id -> upstreams.add(id.path("ID").asText()));
     for (JsonNode upstream : call.field(BY_SERVICE_NAME)) {
       if (upstream.path("Peer").asText().isEmpty()) {
-        request.always("upstream", upstream.at("/ServiceName/Name").asText());
+        upstreams.add(upstream.at("/ServiceName/Name").asText());
       }
     }
-    return call.read(request).thenApply(answer -> resolved(call, answer));
+    var defaults =
+        new Defaults(
+            call.required("Name"),
+            List.copyOf(upstreams),
+            call.text("Mode"),
+            call.field("MeshGateway").path("Mode").asText());
+    return call.read(
+            new ProxyDefaultsRead.OfService(defaults.service(), defaults.upstreams()), defaults)
+        .thenApply(answer -> resolved(call, answer));
   }
 
   private static JsonNode resolved(Call call, Answer answer) {
@@ -203,7 +236,7 @@ final class ConfigMethods {
     if (!call.field("Upstreams").isEmpty()) {
       return wrapped(WireEncoder.encode(shape, reply));
     }
-    boolean byName = WireDecoder.decode(Shape.Scalar.ANY, call.encoded()).has(BY_SERVICE_NAME);
+    boolean byName = WireDecoder.decode(Shape.Scalar.ANY, call.sent.request()).has(BY_SERVICE_NAME);
     for (Map.Entry<String, JsonNode> each : reply.remove("UpstreamConfigs").properties()) {
       ObjectNode element =
           reply.withArrayProperty(byName ? "UpstreamConfigs" : "UpstreamIDConfigs").addObject();

@@ -1,23 +1,31 @@
 package org.consulkv.consulrpc.method;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.config.AgentConfig;
-import org.consulkv.consulrpc.api.ApiClient;
-import org.consulkv.consulrpc.route.InternalRoutes;
-import org.consulkv.consulrpc.route.RegisteredProxies;
-import org.consulkv.http.HttpServer;
-import org.consulkv.http.route.ApiConfig;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
+import org.consulkv.consulrpc.transport.Snapshots;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.Agent;
+import org.consulkv.node.router.LengthPrefixed;
+import org.consulkv.node.takeover.ConsulCalls;
+import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.node.takeover.ConsulCalls.ConsulReply;
 import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 
-/// All methods that a connection in Consul's protocol can reach.
-
+/// All methods that a connection in Consul's protocol can reach, also through another server.
+///
+/// Threading: thread-safe.
 public final class ConsulMethods {
   /// The methods that only servers of Consul call.
   private static final List<String> OF_SERVERS =
@@ -30,40 +38,102 @@ public final class ConsulMethods {
           "PreparedQuery.ExecuteRemote",
           "Status.RaftStats");
 
-  private ConsulMethods() {}
+  private static final Bytes PONG = new MsgWriter().map(0).toBytes();
 
-  /// Returns the methods under Consul's names, such as `KVS.Get`. A handler takes the MessagePack
-  /// body of a request, and returns that of the reply. Adds the routes that they need to the API.
-  public static RpcMethods of(Agent agent, HttpServer http, ApiClient api) {
-    var proxies = new RegisteredProxies(HeapShare.PROXIES::bytes);
-    http.serveToAgents(reading -> InternalRoutes.of(reading, agent, proxies));
-    Optional<ModeController> modeController = agent.takeover().map(Takeover::modeController);
-    RpcMethods.Decorator arrivals =
-        (name, handler) ->
-            name.equals(CertificateMethods.ENROLL) || OF_SERVERS.contains(name)
-                ? handler
-                : request -> {
-                  modeController.ifPresent(it -> it.called(RpcPeer.current().address()));
-                  return handler.answer(request);
-                };
-    RpcMethods methods =
-        new RpcMethods(arrivals).behind(agent.rpc().gate()).openTo(CallerRole.AGENT);
-    AgentConfig config = agent.config();
-    var translations = new Methods(methods, api, config.node().datacenter());
-    KvMethods.addTo(translations, ApiConfig.of(config));
-    CatalogMethods.addTo(translations, proxies);
-    AclMethods.addTo(translations, config.acl().enabled());
-    OperatorMethods.addTo(translations);
-    ConfigMethods.addTo(translations);
-    MeshMethods.addTo(translations);
-    CertificateMethods.addTo(translations, agent);
+  private final Agent agent;
+  private final Methods methods;
+  private final SnapshotMethod snapshots;
+
+  /// @param agent a server
+  public ConsulMethods(Agent agent) {
+    this.agent = agent;
+    methods = new Methods(agent);
+    snapshots = new SnapshotMethod(methods);
+    KvMethods.addTo(methods);
+    CatalogMethods.addTo(methods, new RegisteredProxies(HeapShare.PROXIES::bytes));
+    QueryMethods.addTo(methods);
+    AclMethods.addTo(methods);
+    OperatorMethods.addTo(methods);
+    ConfigMethods.addTo(methods);
+    MeshMethods.addTo(methods);
+    CertificateMethods.addTo(methods);
     for (String name : OF_SERVERS) {
-      translations.refuse(
-          name, "consul-kv does not work together with servers of HashiCorp Consul");
+      methods.refuse(name, "consul-kv does not work together with servers of HashiCorp Consul");
     }
-    translations.refuse(
+    methods.refuse(
         "AutoConfig.InitialConfiguration",
         "consul-kv does not support auto_config: use auto_encrypt");
-    return methods;
+  }
+
+  /// Returns the methods under Consul's names, such as `KVS.Get`. A handler takes the MessagePack
+  /// body of a request, and returns that of the reply.
+  public RpcMethods forAgents() {
+    Optional<ModeController> modeController = agent.takeover().map(Takeover::modeController);
+    RpcMethods.Decorator arrivals =
+        (name, handler) -> {
+          RpcHandler measured = agent.rpc().decorator().decorate(name, handler);
+          return name.equals(CertificateMethods.ENROLL) || OF_SERVERS.contains(name)
+              ? measured
+              : request -> {
+                modeController.ifPresent(it -> it.called(RpcPeer.current().address()));
+                return measured.answer(request);
+              };
+        };
+    RpcMethods port = new RpcMethods(arrivals).behind(agent.rpc().gate()).openTo(CallerRole.AGENT);
+    methods.addTo(port, name -> !name.equals(CatalogMethods.SUBSCRIPTION));
+    return port.on("Status.Ping", _ -> CompletableFuture.completedFuture(PONG));
+  }
+
+  /// Returns the read of which subscriptions consist. It takes the request of
+  /// `Health.ServiceNodes`, and returns two values: the index, and the instances in JSON.
+  public RpcHandler subscriptionRead() {
+    RpcMethods own = new RpcMethods(agent.rpc().decorator()).behind(agent.rpc().gate());
+    methods.addTo(own, CatalogMethods.SUBSCRIPTION::equals);
+    return own.handler(CatalogMethods.SUBSCRIPTION).orElseThrow();
+  }
+
+  public Snapshots snapshots() {
+    return snapshots;
+  }
+
+  /// Answers [ConsulCalls#CALL].
+  public CompletableFuture<Bytes> answerForwarded(Bytes encoded) {
+    ConsulCall sent = ConsulCalls.CALL.decodeRequest(encoded);
+    CompletableFuture<Bytes> call = methods.start(sent);
+    CompletableFuture<Bytes> reply =
+        call.handle((body, failure) ->
+            ConsulCalls.CALL.encodeResponse(
+                failure == null ? succeeded(body) : CallForwarder.failed(sent, failure)));
+    var _ = reply.whenComplete((_, _) -> call.cancel(false));
+    return reply;
+  }
+
+  /// Answers [ConsulCalls#SNAPSHOT]. Blocks.
+  public void answerForwardedSnapshot(InputStream in, OutputStream out) throws IOException {
+    ConsulCall sent = ConsulCalls.SNAPSHOT.decodeRequest(LengthPrefixed.read(in, _ -> false));
+    var hasReplied = new AtomicBoolean();
+    try {
+      snapshots.exchange(
+          sent,
+          in,
+          body -> {
+            hasReplied.set(true);
+            out.write(
+                LengthPrefixed.of(ConsulCalls.SNAPSHOT.encodeResponse(succeeded(body))).shared());
+            return out;
+          });
+    } catch (RuntimeException failure) {
+      if (hasReplied.get()) {
+        throw failure;
+      }
+      out.write(
+          LengthPrefixed.of(
+                  ConsulCalls.SNAPSHOT.encodeResponse(CallForwarder.failed(sent, failure)))
+              .shared());
+    }
+  }
+
+  private ConsulReply succeeded(Bytes body) {
+    return new ConsulReply(body, methods.readYourWrites.applied(), "", "");
   }
 }

@@ -1,86 +1,164 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
-import static org.consulkv.consulrpc.api.HttpEquivalent.get;
-import static org.consulkv.consulrpc.api.HttpEquivalent.put;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.wire.JsonBody;
-import org.consulkv.http.route.ApiConfig;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.consulrpc.wire.WireDecoder;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.server.keyvalue.kv.KvJson;
+import org.consulkv.server.keyvalue.kv.KvReads;
+import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.SessionJson;
+import org.consulkv.server.keyvalue.session.SessionOperations;
+import org.consulkv.server.keyvalue.session.Sessions;
+import org.consulkv.server.keyvalue.txn.TxnBody;
+import org.consulkv.server.keyvalue.txn.TxnJson;
+import org.consulkv.server.keyvalue.txn.TxnOperations;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvEntry;
+import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.session.Session;
+import org.consulkv.state.txn.TxnCommand;
 
 /// Keys, transactions and sessions.
 final class KvMethods {
-  private static final String KV = "/v1/kv/";
+  private static final Writer<List<Key>> ALL_KEYS = KvJson::keys;
+  private static final Writer<List<Key>> KEYS = Answer.nilIfEmpty(ALL_KEYS);
+  private static final Writer<List<Session>> SESSIONS = SessionJson.SESSION.list()::write;
+
+  /// Consul's agents send neither field.
+  private static final TxnBody.Extensions NO_EXTENSIONS =
+      new TxnBody.Extensions() {
+        @Override
+        public Duration ttl(String text) {
+          throw ApiException.refused("unknown field TTL");
+        }
+
+        @Override
+        public Binding binding(JsonObject fields) {
+          throw ApiException.refused("unknown field Binding");
+        }
+      };
 
   private KvMethods() {}
 
-  static void addTo(Methods methods, ApiConfig limits) {
-    methods.read("KVS.Get", "Entries", call -> entries(call, "Key"));
-    methods.read("KVS.List", "Entries", call -> entries(call, "Key").with("recurse", true));
+  static void addTo(Methods methods) {
     methods.read(
-        "KVS.ListKeys",
-        "Keys",
-        call ->
-            entries(call, "Prefix").with("keys", true).with("separator", call.text("Seperator")));
-    methods.accepting(limits.maxValueBytes()).plain("KVS.Apply", call -> call.send(write(call)));
+        "KVS.Get",
+        "Entries",
+        Answer.<KvEntry>orNil((json, entry) -> KvJson.entries(json, List.of(entry))),
+        call -> new KvReads.Get(key(call.field("Key"))));
+    methods.read(
+        "KVS.List",
+        "Entries",
+        Answer.nilIfEmpty(KvJson::entries),
+        call -> new KvReads.Entries(key(call.field("Key"))));
+    methods.query("KVS.ListKeys", KvMethods::keys);
+    long maxValueBytes = methods.agent.config().limits().kvMaxValueSize();
+    methods
+        .write("KVS.Apply", call -> write(call, maxValueBytes).thenApply(BooleanNode::valueOf))
+        .accepting(maxValueBytes);
+    addTransactions(methods, maxValueBytes);
 
-    Methods transactions = methods.accepting(limits.maxTxnBytes());
-    transactions.on("Txn.Apply", call -> transaction(call, put("/v1/txn")));
-    transactions.on("Txn.Read", call -> transaction(call, call.withOptions(put("/v1/txn"))));
-
-    methods.on("Session.Apply", KvMethods::changeSession);
-    methods.read("Session.Get", "Sessions", call -> get("/v1/session/info/").named(session(call)));
-    methods.read("Session.List", "Sessions", _ -> get("/v1/session/list"));
+    methods.write("Session.Apply", KvMethods::changeSession);
+    methods.read(
+        "Session.Get", "Sessions", SESSIONS, call -> new SessionOperations.Get(session(call)));
+    methods.read("Session.List", "Sessions", SESSIONS, _ -> new SessionOperations.All());
     methods.read(
         "Session.NodeSessions",
         "Sessions",
-        call -> get("/v1/session/node/").named(call.text("Node")));
-    methods.on(
-        "Session.Renew",
-        call ->
-            call.send(put("/v1/session/renew/").named(session(call)), it -> it.status() == 404)
-                .thenApply(answer -> answer.as("Sessions")));
+        SESSIONS,
+        call -> new SessionOperations.OfNode(call.required("Node")));
+    methods.write("Session.Renew", KvMethods::renew);
   }
 
-  private static HttpEquivalent entries(Call call, String field) {
-    return get(KV).named(Call.bytes(call.field(field)));
+  private static Key key(JsonNode field) {
+    return new Key(Call.bytes(field));
   }
 
-  private static HttpEquivalent write(Call call) {
+  private static CompletableFuture<ObjectNode> keys(Call call) {
+    Key prefix = key(call.field("Prefix"));
+    Optional<Bytes> separator =
+        Optional.of(Bytes.utf8(call.text("Seperator"))).filter(it -> !it.isEmpty());
+    return call.read(
+            new KvReads.Keys(prefix, separator), prefix.encoded().isEmpty() ? ALL_KEYS : KEYS)
+        .thenApply(answer -> answer.as("Keys"));
+  }
+
+  private static CompletableFuture<Boolean> write(Call call, long maxValueBytes) {
     JsonNode entry = call.field("DirEnt");
-    Bytes key = Call.bytes(entry.path("Key"));
-    String index = Call.number(entry.path("ModifyIndex"));
+    Key key = key(entry.path("Key"));
+    Bytes value = Call.bytes(entry.path("Value"));
+    long flags = entry.path("Flags").asLong();
+    long index = entry.path("ModifyIndex").asLong();
     String session = entry.path("Session").asText();
-    HttpEquivalent put =
-        put(KV)
-            .named(key)
-            .with("flags", entry.path("Flags").asText())
-            .body(Call.bytes(entry.path("Value")));
+    KvWrites.requireSize(key, value, maxValueBytes);
     return switch (call.text("Op")) {
-      case "set" -> put;
-      case "cas" -> put.always("cas", index);
-      case "lock" -> put.always("acquire", session);
-      case "unlock" -> put.always("release", session);
-      case "delete" -> delete(KV).named(key);
-      case "delete-cas" -> delete(KV).named(key).always("cas", index);
-      case "delete-tree" -> delete(KV).named(key).with("recurse", true);
+      case "set" -> put(call, new KvCommand.Set(key, value, flags));
+      case "cas" -> put(call, new KvCommand.CompareAndSet(key, value, flags, index));
+      case "lock" -> put(call, new KvCommand.Lock(key, value, flags, session));
+      case "unlock" -> put(call, new KvCommand.Unlock(key, value, flags, session));
+      case "delete" -> call.run(new KvWrites.Delete(key, false));
+      case "delete-cas" -> call.run(new KvWrites.DeleteCas(key, index));
+      case "delete-tree" -> call.run(new KvWrites.Delete(key, true));
       default -> throw call.unknown("Op");
     };
   }
 
-  /// A transaction that was rolled back has `Errors`, and is no failure.
-  private static CompletableFuture<ObjectNode> transaction(Call call, HttpEquivalent request) {
+  private static CompletableFuture<Boolean> put(Call call, KvCommand.ValueWrite write) {
+    return call.run(new KvWrites.Put(call.capabilities().lockDelays(), write))
+        .thenApply(outcome -> !(outcome instanceof KvOutcome.Refused));
+  }
+
+  private static void addTransactions(Methods methods, long maxValueBytes) {
+    AgentConfig config = methods.agent.config();
+    Metrics.Sample readTime = methods.agent.metrics().sample(SampleMetric.TXN_READ);
+    Method.Translation translation =
+        call -> {
+          var body =
+              new TxnBody(
+                  NO_EXTENSIONS, methods.datacenter, maxValueBytes, config.kv().txnMaxOps());
+          TxnCommand transaction = transaction(call, body);
+          long startNanos = System.nanoTime();
+          // One that was rolled back has `Errors`, and is no failure.
+          return call.answer(
+                  call.run(new TxnOperations.Run(call.capabilities().transactions(), transaction)),
+                  TxnJson::written)
+              .thenApply(answer -> {
+                if (transaction.readOnly()) {
+                  readTime.record(System.nanoTime() - startNanos);
+                }
+                return answer.inline();
+              });
+        };
+    methods.write("Txn.Apply", translation).accepting(config.limits().txnMaxReqLen());
+    methods.query("Txn.Read", translation).accepting(config.limits().txnMaxReqLen());
+  }
+
+  private static TxnCommand transaction(Call call, TxnBody body) {
     ArrayNode operations = JsonNodeFactory.instance.arrayNode();
     for (JsonNode step : call.field("Ops")) {
       if (step.has("Session") || step.has("Intention")) {
-        throw Call.refused("a transaction cannot contain sessions or intentions");
+        throw ApiException.refused("a transaction cannot contain sessions or intentions");
       }
       if (step.path("KV") instanceof ObjectNode kv
           && kv.remove("DirEnt") instanceof ObjectNode entry) {
@@ -89,34 +167,65 @@ final class KvMethods {
       }
       operations.add(step);
     }
-    return call.send(request.body(JsonBody.print(operations)), it -> it.status() == 409)
-        .thenApply(Answer::inline);
+    WireDecoder.requireSize(
+        operations, call.method.bodyBytes, TxnBody.maxValues(call.sent.request().length()));
+    try {
+      TxnCommand transaction = body.read(operations, false);
+      if (!call.method.writes && !transaction.readOnly()) {
+        throw ApiException.refused("a read-only transaction cannot contain writes");
+      }
+      return transaction;
+    } catch (JsonDecodeException e) {
+      throw Call.malformed(e);
+    }
   }
 
   private static String session(Call call) {
-    return call.text("SessionID").isEmpty() ? call.text("Session") : call.text("SessionID");
+    return call.text("SessionID").isEmpty() ? call.required("Session") : call.text("SessionID");
   }
 
   private static CompletableFuture<JsonNode> changeSession(Call call) {
     ObjectNode session = call.fields("Session");
+    Sessions sessions = call.capabilities().sessions();
     return switch (call.text("Op")) {
-      case "create" ->
-          call.send(put("/v1/session/create"), withoutDefaults(session))
-              .thenApply(answer -> answer.tree().path("ID"));
+      case "create" -> {
+        NewSession wanted =
+            call.decode(
+                withoutDefaults(session),
+                fields -> SessionJson.REQUEST.readOver(NewSession.of(call.node("")), fields));
+        yield call.run(new SessionOperations.Create(sessions, wanted))
+            .thenApply(id -> TextNode.valueOf(id.text()));
+      }
       case "destroy" ->
-          call.send(put("/v1/session/destroy/").named(session.path("ID").asText()))
-              .thenApply(_ -> NullNode.getInstance());
+          call.run(
+                  new SessionOperations.Destroy(
+                      sessions, Call.required(session.path("ID"), "Session.ID")))
+              .thenApply(Answer::nothing);
       default -> throw call.unknown("Op");
     };
   }
 
-  /// The agent has applied the defaults of the API, so a missing field means none. The API would
-  /// ignore `Checks` without `NodeChecks`.
+  /// The agent has applied the defaults of the API, so a missing field means none. The mapping
+  /// would ignore `Checks` without `NodeChecks`.
   private static ObjectNode withoutDefaults(ObjectNode session) {
     if (session.path("NodeChecks").isEmpty() && !session.path("Checks").isEmpty()) {
       session.set("NodeChecks", session.remove("Checks"));
     }
     session.set("NodeChecks", session.get("NodeChecks"));
     return session.put("LockDelay", session.path("LockDelay").asLong() + "ns");
+  }
+
+  /// A missing session is no failure.
+  private static CompletableFuture<ObjectNode> renew(Call call) {
+    CompletableFuture<List<Session>> renewed =
+        call.run(new SessionOperations.Renew(call.capabilities().sessions(), session(call)))
+            .thenApply(List::of)
+            .exceptionallyCompose(failure ->
+                AsyncErrors.cause(failure) instanceof ApiException error
+                        && error.kind() == ErrorKind.NOT_FOUND
+                    ? CompletableFuture.completedFuture(List.of())
+                    : CompletableFuture.failedFuture(failure));
+    return call.answer(renewed, Answer.nilIfEmpty(SESSIONS))
+        .thenApply(answer -> answer.as("Sessions"));
   }
 }

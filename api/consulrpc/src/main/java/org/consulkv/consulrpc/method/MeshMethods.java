@@ -1,114 +1,151 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
-import static org.consulkv.consulrpc.api.HttpEquivalent.get;
-import static org.consulkv.consulrpc.api.HttpEquivalent.post;
-import static org.consulkv.consulrpc.api.HttpEquivalent.put;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.route.InternalRoutes;
-import org.consulkv.consulrpc.wire.JsonBody;
+import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
-import org.consulkv.http.connect.IntentionRoutes;
+import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.server.discovery.catalog.CatalogSelectors;
+import org.consulkv.server.discovery.overview.DumpReads;
+import org.consulkv.server.discovery.overview.NodeSummary;
+import org.consulkv.server.discovery.overview.OverviewReads;
+import org.consulkv.server.discovery.overview.Topology;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.format.json.ConfigJson;
+import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.server.mesh.chain.ChainCompiler;
+import org.consulkv.server.mesh.chain.ChainCompiler.Compiled;
+import org.consulkv.server.mesh.chain.ChainOverrides;
+import org.consulkv.server.mesh.chain.ChainRead;
+import org.consulkv.server.mesh.intention.ConnectionDecision;
+import org.consulkv.server.mesh.intention.Intention;
+import org.consulkv.server.mesh.intention.IntentionBody;
+import org.consulkv.server.mesh.intention.IntentionJson;
+import org.consulkv.server.mesh.intention.IntentionReads;
+import org.consulkv.server.mesh.intention.IntentionWrites;
 import org.consulkv.state.catalog.Service;
 
-/// Intentions, discovery chains and the certificate authority, and the lists from which an agent
-/// configures gateways and answers its web interface.
+/// Intentions and discovery chains, and the lists from which an agent configures gateways and
+/// answers its web interface.
 final class MeshMethods {
-  private static final String INTENTIONS = "/v1/connect/intentions";
-  private static final String EXACT = INTENTIONS + "/exact";
-  private static final String CA = "/v1/connect/ca/";
-  private static final String UI = "/v1/internal/ui/";
+
+  static final Writer<List<String>> NAMES = JsonTypes.TEXT.inside("Name").list()::write;
+
+  private static final Writer<List<Intention>> INTENTIONS = IntentionJson.INTENTION.list()::write;
+  private static final Writer<Optional<Intention>> ONE =
+      Answer.orNil((json, one) -> INTENTIONS.write(json, List.of(one)));
+  private static final Writer<Map<String, List<Intention>>> MATCHES =
+      IntentionJson.INTENTION.list().map()::write;
+  private static final Writer<Compiled> CHAIN =
+      (json, compiled) -> ConfigJson.write(json, compiled.chain());
+  private static final Writer<DumpReads.Dump> DUMP = DumpReads.Dump.JSON::write;
 
   private MeshMethods() {}
 
   static void addTo(Methods methods) {
-    addIntentions(methods);
-    methods.on("DiscoveryChain.Get", call -> call.read(chain(call)).thenApply(Answer::inline));
-    methods.on("ConnectCA.Roots", call -> call.read(get(CA + "roots")).thenApply(Answer::inline));
-    methods.plain("ConnectCA.ConfigurationGet", call -> call.read(get(CA + "configuration")));
-    methods.silent(
-        "ConnectCA.ConfigurationSet",
-        call -> call.send(put(CA + "configuration"), call.fields("Config")));
+    methods.write("Intention.Apply", mesh(MeshMethods::changeIntention)).withBodies();
+    methods.query(
+        "Intention.List",
+        mesh(call ->
+            call.read(new IntentionReads.All(call.filter(IntentionJson.SELECTORS)), INTENTIONS)
+                .thenApply(answer -> answer.as("Intentions").put("DataOrigin", "config"))));
+    methods.query("Intention.Get", mesh(MeshMethods::intention));
+    methods.query("Intention.Match", mesh(MeshMethods::match));
+    methods.query("Intention.Check", mesh(MeshMethods::check));
+    methods.query("DiscoveryChain.Get", MeshMethods::chain);
     addDumps(methods);
     addFederationStates(methods);
   }
 
-  private static void addIntentions(Methods methods) {
-    methods.withBodies().on("Intention.Apply", MeshMethods::changeIntention);
-    methods.on(
-        "Intention.List",
-        call ->
-            call.read(get(INTENTIONS))
-                .thenApply(answer -> answer.as("Intentions").put("DataOrigin", "config")));
-    methods.on(
-        "Intention.Get",
-        call ->
-            call.send(
-                    call.withOptions(
-                        call.text("IntentionID").isEmpty()
-                            ? between(get(EXACT), call.field("Exact"))
-                            : get(INTENTIONS + "/").named(call.text("IntentionID"))))
-                .thenApply(answer -> inList(answer, "Intentions")));
-    methods.on("Intention.Match", MeshMethods::match);
-    methods.plain(
-        "Intention.Check",
-        call ->
-            call.read(
-                between(get(INTENTIONS + "/check"), call.field("Check"))
-                    .with("source-type", call.field("Check").path("SourceType").asText())));
-  }
-
-  private static CompletableFuture<JsonNode> changeIntention(Call call) {
-    ObjectNode intention = call.fields("Intention");
-    JsonNode id = intention.path("ID");
-    String byId = "/" + id.asText();
-    return switch (call.text("Op")) {
-      case "create" -> call.send(post(INTENTIONS), intention).thenApply(it -> it.tree().path("ID"));
-      case "update" -> call.send(put(INTENTIONS).named(byId), intention).thenApply(_ -> id);
-      case "upsert" -> call.send(between(put(EXACT), intention), intention).thenApply(_ -> id);
-      case "delete" ->
-          call.send(
-                  id.isMissingNode()
-                      ? between(delete(EXACT), intention)
-                      : delete(INTENTIONS).named(byId))
-              .thenApply(_ -> id);
-      default -> throw call.unknown("Op");
+  private static Method.Translation mesh(Method.Translation translation) {
+    return call -> {
+      ServiceIdentities.requireEnabled(call.agent().config().connect());
+      return translation.answer(call);
     };
   }
 
-  private static HttpEquivalent between(HttpEquivalent request, JsonNode ends) {
-    return request
-        .always("source", qualified(ends.path("SourceNS"), ends.path("SourceName")))
-        .always("destination", qualified(ends.path("DestinationNS"), ends.path("DestinationName")));
+  private static CompletableFuture<JsonNode> changeIntention(Call call) {
+    ObjectNode body = call.fields("Intention");
+    JsonNode id = body.path("ID");
+    if (call.text("Op").equals("create")) {
+      return call.run(new IntentionWrites.Create(IntentionBody.legacy(call.document(body))))
+          .thenApply(TextNode::valueOf);
+    }
+    Action<Void> write =
+        switch (call.text("Op")) {
+          case "update" ->
+              new IntentionWrites.Update(id.asText(), IntentionBody.legacy(call.document(body)));
+          case "upsert" ->
+              new IntentionWrites.Put(
+                  end(body, "Source"),
+                  end(body, "Destination"),
+                  IntentionBody.exact(call.document(body)));
+          case "delete" ->
+              id.isMissingNode()
+                  ? new IntentionWrites.Delete(end(body, "Source"), end(body, "Destination"))
+                  : new IntentionWrites.DeleteById(id.asText());
+          default -> throw call.unknown("Op");
+        };
+    return call.run(write).thenApply(_ -> id);
   }
 
-  /// Keeps the namespace, so that the API refuses another one than the default.
+  /// @param side `Source` or `Destination`
+  private static String end(JsonNode ends, String side) {
+    return IntentionBody.service(
+        side, side, qualified(ends.path(side + "NS"), ends.path(side + "Name")));
+  }
+
   private static String qualified(JsonNode namespace, JsonNode name) {
     return (namespace.isMissingNode() ? "" : namespace.asText() + "/") + name.asText();
   }
 
-  /// The API answers with a map by name, and the agent expects a list in the order of its request.
+  private static CompletableFuture<ObjectNode> intention(Call call) {
+    JsonNode ends = call.field("Exact");
+    return call.read(
+            call.text("IntentionID").isEmpty()
+                ? new IntentionReads.Exact(end(ends, "Source"), end(ends, "Destination"))
+                : new IntentionReads.ById(call.text("IntentionID")),
+            ONE)
+        .thenApply(answer -> {
+          if (answer.isMissing()) {
+            throw new ApiException(ErrorKind.NOT_FOUND, IntentionWrites.NOT_FOUND);
+          }
+          return answer.as("Intentions");
+        });
+  }
+
+  /// The read returns a map by name, and the agent expects a list in the order of its request.
   private static CompletableFuture<ObjectNode> match(Call call) {
-    HttpEquivalent request =
-        get(INTENTIONS + "/match").with("by", call.field("Match").path("Type").asText());
+    String by = call.field("Match").path("Type").asText();
+    JsonNode entries = call.field("Match").path("Entries");
+    if (!by.equals("source") && !by.equals("destination")) {
+      throw ApiException.refused("Type: must be source or destination");
+    }
+    if (entries.isEmpty() || entries.size() > IntentionReads.MAX_MATCH_NAMES) {
+      throw ApiException.refused(
+          "Entries: must have 1 to " + IntentionReads.MAX_MATCH_NAMES + " names");
+    }
     List<String> names = new ArrayList<>();
-    for (JsonNode entry : call.field("Match").path("Entries")) {
+    Map<String, String> services = new LinkedHashMap<>();
+    for (JsonNode entry : entries) {
       names.add(qualified(entry.path("Namespace"), entry.path("Name")));
-      request.always("name", names.getLast());
+      services.put(names.getLast(), IntentionBody.service("name", "", names.getLast()));
     }
-    if (names.size() > IntentionRoutes.MAX_MATCH_NAMES) {
-      throw Call.refused("Entries: more than " + IntentionRoutes.MAX_MATCH_NAMES + " names");
-    }
-    return call.read(request)
+    return call.read(new IntentionReads.Matching(by.equals("source"), services), MATCHES)
         .thenApply(answer -> {
           Map<String, Bytes> byName = answer.body().parts(new Shape.ListOf(Shapes.of("Intention")));
           ObjectNode reply = answer.meta();
@@ -117,52 +154,94 @@ final class MeshMethods {
         });
   }
 
-  private static HttpEquivalent chain(Call call) {
-    return post("/v1/discovery-chain/")
-        .named(call.text("Name"))
-        .with("compile-dc", call.text("EvaluateInDatacenter"))
-        .body(
-            JsonBody.print(
+  private static CompletableFuture<JsonNode> check(Call call) {
+    JsonNode ends = call.field("Check");
+    IntentionBody.requireSourceType(ends.path("SourceType").asText("consul"));
+    var check =
+        new IntentionReads.Check(end(ends, "Source"), end(ends, "Destination"), byDefault(call));
+    return call.readNow(check, JsonTypes.FLAG.inside("Allowed")::write).thenApply(Answer::value);
+  }
+
+  private static ConnectionDecision byDefault(Call call) {
+    AgentConfig config = call.agent().config();
+    return ConnectionDecision.byDefault(
+        config.connect().defaultIntentionPolicy(),
+        config.acl().enabled(),
+        config.acl().defaultPolicy());
+  }
+
+  private static CompletableFuture<ObjectNode> chain(Call call) {
+    var overrides =
+        ChainOverrides.parse(
+            call.document(
                 call.only("OverrideProtocol", "OverrideConnectTimeout", "OverrideMeshGateway")));
+    String own = call.datacenter();
+    var read =
+        new ChainRead(
+            new ChainCompiler.Request(
+                call.required("Name"),
+                call.field("EvaluateInDatacenter").asText(own),
+                own,
+                overrides));
+    return CertificateMethods.whenCreated(call)
+        .thenCompose(_ -> call.read(read, CHAIN))
+        .thenApply(answer -> answer.as("Chain"));
   }
 
   private static void addDumps(Methods methods) {
-    methods.read("Internal.NodeDump", "Dump", _ -> get(UI + "nodes"));
-    methods.on(
+    Writer<List<NodeSummary>> nodes = NodeSummary.JSON.list()::write;
+    methods.read(
+        "Internal.NodeDump",
+        "Dump",
+        nodes,
+        call -> new OverviewReads.Nodes(call.filter(NodeSummary.SELECTORS)));
+    methods.read(
         "Internal.NodeInfo",
-        call ->
-            call.read(get(UI + "node/").named(call.text("Node")))
-                .thenApply(answer -> inList(answer, "Dump")));
-    methods.on(
+        "Dump",
+        Answer.nilIfEmpty(nodes),
+        call -> new OverviewReads.OneNode(call.required("Node")));
+    methods.read(
         "Internal.ServiceDump",
+        WireEncoder.INLINE,
+        DUMP,
         call ->
-            call.read(
-                    call.flag("UseServiceKind")
-                        ? ofKind(call.text("ServiceKind"))
-                        : get(InternalRoutes.SERVICE_DUMP))
-                .thenApply(Answer::inline));
+            new DumpReads.Services(
+                call.flag("UseServiceKind")
+                    ? Optional.of(call.text("ServiceKind"))
+                    : Optional.empty(),
+                call.filter(CatalogSelectors.HEALTH)));
     methods.read(
         "Internal.GatewayServiceDump",
         "Dump",
-        call -> ofService(call, InternalRoutes.GATEWAY_DUMP));
+        DumpReads.GatewayInstance.JSON.list()::write,
+        call -> new DumpReads.Gateway(call.required("ServiceName")));
     methods.read(
         "Internal.GatewayIntentions",
         "Intentions",
+        INTENTIONS,
         call ->
-            get(UI + "gateway-intentions/")
-                .named(call.field("Match").path("Entries").path(0).path("Name").asText()));
-    methods.on(
+            new OverviewReads.GatewayIntentions(
+                Call.required(call.field("Match").at("/Entries/0/Name"), "Name")));
+    methods.read(
         "Internal.ServiceTopology",
-        call -> call.read(ofService(call, InternalRoutes.TOPOLOGY)).thenApply(Answer::inline));
+        WireEncoder.INLINE,
+        JsonMapping.of(Topology.class)
+                .group("ServiceTopology", Topology.INSTANCES)
+                .field("FilteredByACLs", "filtered")
+            ::write,
+        call ->
+            new Topology.Of(
+                call.required("ServiceName"), call.datacenter(), byDefault(call).allowed()));
     methods.read(
         "Internal.IntentionUpstreams",
         "Services",
-        call -> ofService(call, InternalRoutes.CALLABLE));
+        NAMES,
+        call -> new DumpReads.Callable(call.required("ServiceName"), byDefault(call).allowed()));
   }
 
   /// There is no federation through mesh gateways, so a datacenter knows only its own state.
   private static void addFederationStates(Methods methods) {
-    methods.on(
+    methods.query(
         "FederationState.Get",
         call ->
             gateways(call)
@@ -170,7 +249,7 @@ final class MeshMethods {
                     call.text("TargetDatacenter").equals(call.datacenter())
                         ? answer.meta().set("State", state(call, answer))
                         : answer.meta()));
-    methods.on(
+    methods.query(
         "FederationState.List",
         call ->
             gateways(call)
@@ -179,7 +258,7 @@ final class MeshMethods {
                   reply.putArray("States").add(state(call, answer));
                   return reply;
                 }));
-    methods.on(
+    methods.query(
         "FederationState.ListMeshGateways",
         call ->
             gateways(call)
@@ -195,31 +274,18 @@ final class MeshMethods {
   }
 
   private static CompletableFuture<Answer> gateways(Call call) {
-    return call.read(ofKind(Service.MESH_GATEWAY));
+    return call.read(
+        new DumpReads.Services(
+            Optional.of(Service.MESH_GATEWAY), call.filter(CatalogSelectors.HEALTH)),
+        DUMP);
   }
 
   private static JsonNode state(Call call, Answer gateways) {
     return Call.object()
         .put("Datacenter", call.datacenter())
         .put("CreateIndex", 1)
-        .put("ModifyIndex", gateways.head().index())
-        .put("PrimaryModifyIndex", gateways.head().index())
+        .put("ModifyIndex", gateways.index())
+        .put("PrimaryModifyIndex", gateways.index())
         .set("MeshGateways", gateways.tree().path("Nodes"));
-  }
-
-  private static HttpEquivalent ofKind(String kind) {
-    return get(InternalRoutes.SERVICE_DUMP).always("kind", kind);
-  }
-
-  private static HttpEquivalent ofService(Call call, String path) {
-    return get(path).named(call.text("ServiceName"));
-  }
-
-  private static ObjectNode inList(Answer answer, String field) {
-    ObjectNode reply = answer.meta();
-    if (!answer.isMissing()) {
-      reply.putArray(field).add(answer.value());
-    }
-    return reply;
   }
 }

@@ -1,189 +1,154 @@
 package org.consulkv.consulrpc.method;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.api.ApiClient;
-import org.consulkv.consulrpc.api.ApiResponse;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.wire.JsonBody;
-import org.consulkv.consulrpc.wire.Shape;
-import org.consulkv.consulrpc.wire.Shapes;
-import org.consulkv.consulrpc.wire.WireDecoder;
-import org.consulkv.consulrpc.wire.WireEncoder;
-import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.node.router.CallWorkers;
-import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.rpc.CallAllowance;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.consulrpc.method.Method.Translation;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.node.Agent;
+import org.consulkv.node.metrics.CounterMetric;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.router.ReadYourWrites;
+import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.ports.rpc.RunningCall;
+import org.consulkv.server.Server;
+import org.consulkv.server.engine.blocking.WaitTimes;
+import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.format.json.JsonType.Writer;
 
-/// Adds translations as methods. It decodes requests and encodes replies by their shapes, and does
-/// so on [CallWorkers] if they are long.
+/// The table of methods, and the parts of a server that their calls share.
 ///
-/// Threading: thread-safe.
-
+/// Threading: the table is built by one thread, and then only read.
 final class Methods {
-  /// Room for long keys and filters.
-  private static final int REQUEST_BYTES = 64 << 10;
+  /// The calls that may be queued on the loops. Further ones take turns by their agent.
+  private static final int MAX_QUEUED = 64;
 
-  /// A request has all its fields, also the empty ones that its JSON lacks.
-  private static final int WIRE_OVERHEAD = 2;
+  private static final int MAX_WAITING = 32_768;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private final RpcMethods methods;
-  private final ApiClient api;
-  private final String datacenter;
-  private final SharedBodies bodies;
-  private final String refusal;
+  final Agent agent;
+  final Server server;
+  final String datacenter;
+  final WaitTimes waits;
+  final ReadYourWrites readYourWrites;
+  final Metrics.Counter queries;
+  final Turns turns =
+      Turns.forWork(
+          MAX_QUEUED,
+          Turns.QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("calls of Consul's agents")));
 
-  /// Translates one method.
-  interface Translation {
-    /// @return the JSON of the reply, as [WireEncoder] takes it
-    /// @throws RpcException if the request is invalid
-    CompletableFuture<? extends JsonNode> answer(Call call);
+  private final Map<String, Method> table = new HashMap<>();
+  private final Map<String, String> refusals = new HashMap<>();
+
+  Methods(Agent agent) {
+    this.agent = agent;
+    server = agent.server().orElseThrow();
+    AgentConfig config = agent.config();
+    datacenter = config.node().datacenter();
+    waits =
+        new WaitTimes(
+            new SystemRandomSource(), config.queries().defaultTime(), config.queries().maxTime());
+    readYourWrites = new ReadYourWrites(agent.server(), agent.router().timers());
+    queries = agent.metrics().counter(CounterMetric.RPC_QUERY);
   }
 
-  Methods(RpcMethods methods, ApiClient api, String datacenter) {
-    this(methods.accepting(REQUEST_BYTES), api, datacenter, new SharedBodies(), "");
+  /// Adds a method that changes nothing.
+  Method query(String name, Translation translation) {
+    return add(new Method(name, false, translation));
   }
 
-  private Methods(
-      RpcMethods methods, ApiClient api, String datacenter, SharedBodies bodies, String refusal) {
-    this.methods = methods;
-    this.api = api;
-    this.datacenter = datacenter;
-    this.bodies = bodies;
-    this.refusal = refusal;
+  /// Adds a read whose reply has the result in one field, or in [WireEncoder#INLINE].
+  <T> Method read(String name, String field, Writer<T> writer, Function<Call, Read<T>> read) {
+    return query(
+        name, call -> call.read(read.apply(call), writer).thenApply(answer -> answer.as(field)));
   }
 
-  ApiClient api() {
-    return api;
+  Method write(String name, Translation translation) {
+    return add(new Method(name, true, translation));
   }
 
-  String datacenter() {
-    return datacenter;
-  }
-
-  /// Returns a view for methods whose request becomes a body of up to this length.
-  Methods accepting(long bodyBytes) {
-    return new Methods(
-        methods.accepting(REQUEST_BYTES + WIRE_OVERHEAD * bodyBytes),
-        api,
-        datacenter,
-        bodies,
-        refusal);
-  }
-
-  /// Returns a view for methods whose request becomes an ordinary body.
-  Methods withBodies() {
-    return accepting(HttpLimits.BODY_BYTES);
-  }
-
-  /// Returns a view for methods that callers without a certificate may call.
-  Methods openToAnonymous(long requestBytes) {
-    RpcMethods open = methods.openTo(CallerRole.ANONYMOUS).accepting(requestBytes);
-    return new Methods(open, api, datacenter, bodies, refusal);
-  }
-
-  /// Returns a view for methods that fail with this text instead of running.
-  Methods refusing(String text) {
-    return new Methods(methods, api, datacenter, bodies, text);
-  }
-
-  /// Adds a read whose reply has the body of the answer in one field.
-  void read(String name, String field, Function<Call, HttpEquivalent> request) {
-    on(name, call -> call.read(request.apply(call)).thenApply(answer -> answer.as(field)));
-  }
-
-  /// Adds a method whose reply is the body of the answer.
-  void plain(String name, Function<Call, CompletableFuture<Answer>> request) {
-    on(name, call -> request.apply(call).thenApply(Answer::value));
-  }
-
-  /// Adds a method whose reply is empty.
-  void silent(String name, Function<Call, CompletableFuture<Answer>> request) {
-    on(name, call -> request.apply(call).thenApply(_ -> NullNode.getInstance()));
-  }
-
-  void on(String name, Translation translation) {
-    Shape shape = Shapes.of(name + ".request");
-    on(name, encoded -> WireDecoder.decode(shape, encoded), translation);
-  }
-
-  /// @param decoder for a request that is more than one value
-  void on(String name, Function<Bytes, JsonNode> decoder, Translation translation) {
-    if (!refusal.isEmpty()) {
-      refuse(name, refusal);
-      return;
-    }
-    Shape reply = Shapes.of(name + ".reply");
-    var unknown = new UnknownFields(name, Shapes.of(name + ".request"));
-    methods.on(
-        name,
-        encoded -> {
-          RpcPeer peer = RpcPeer.current();
-          CallAllowance allowance = CallAllowance.current();
-          var running = new RunningCall();
-          var _ =
-              CompletableFuture.completedFuture(allowance)
-                  .thenComposeAsync(
-                      allowed ->
-                          ScopedValue.where(CallAllowance.CURRENT, allowed)
-                              .call(() -> {
-                                JsonNode request = unknown.check(decoder.apply(encoded));
-                                return translation
-                                    .answer(new Call(this, encoded, request, peer, running))
-                                    .thenApply(json -> WireEncoder.encode(reply, json));
-                              }),
-                      executorFor(encoded.length()))
-                  .whenComplete((bytes, failure) -> {
-                    if (failure == null) {
-                      running.complete(bytes);
-                    } else {
-                      running.completeExceptionally(AsyncErrors.cause(failure));
-                    }
-                  });
-          return running;
-        });
+  private Method add(Method method) {
+    table.put(method.name, method);
+    return method;
   }
 
   /// Adds a method that only fails.
   void refuse(String name, String text) {
-    methods.on(name, _ -> CompletableFuture.failedFuture(Call.refused(text)));
+    table.remove(name);
+    refusals.put(name, text);
   }
 
-  private static Executor executorFor(int bytes) {
-    return bytes <= MemoryBudget.SMALL_BYTES ? Runnable::run : CallWorkers.of(RpcPeer.current());
+  /// Makes the methods whose names have the prefix fail.
+  void refuseAll(String prefix, String text) {
+    List.copyOf(table.keySet()).stream()
+        .filter(name -> name.startsWith(prefix))
+        .forEach(name -> refuse(name, text));
   }
 
-  /// Returns a future that completes on a thread which may convert the body. A long body counts as
-  /// output until the dependent steps have run, so that the API refuses more while too many wait.
-  CompletableFuture<Answer> answer(ApiResponse response) {
-    JsonBody body = bodies.of(response.body());
-    var answer =
-        new Answer(
-            new ApiResponse(response.status(), response.index(), response.lines(), Bytes.EMPTY),
-            body);
-    if (body.length() <= MemoryBudget.SMALL_BYTES) {
-      return CompletableFuture.completedFuture(answer);
+  /// Offers the selected methods to Consul's agents.
+  void addTo(RpcMethods port, Predicate<String> selected) {
+    for (Method method : table.values()) {
+      if (selected.test(method.name)) {
+        port.openTo(method.role).accepting(method.requestBytes).on(method.name, handler(method));
+      }
     }
-    OutputBudget.Charge charge =
-        OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(body, body.length()));
-    CompletableFuture<Answer> converted = new CompletableFuture<>();
-    CallWorkers.execute(() -> {
-      try {
-        converted.complete(answer);
-      } finally {
-        charge.end();
+    refusals.forEach((name, text) -> {
+      if (selected.test(name)) {
+        port.openTo(CallerRole.AGENT).accepting(Method.REQUEST_BYTES).on(name, _ -> refusal(text));
       }
     });
-    return converted;
+  }
+
+  private RpcHandler handler(Method method) {
+    return request -> new Call(this, method, arrived(method.name, request)).start();
+  }
+
+  /// Describes a call that [RpcPeer#current] has sent to this server.
+  ConsulCall arrived(String method, Bytes request) {
+    return new ConsulCall(method, request, RpcPeer.current(), datacenter, "", false, 0);
+  }
+
+  /// Starts a call that another server has forwarded.
+  CompletableFuture<Bytes> start(ConsulCall forwarded) {
+    Method method = table.get(forwarded.method());
+    if (method == null) {
+      return refusal(
+          refusals.getOrDefault(
+              forwarded.method(), "the server that must answer does not have this method"));
+    }
+    return forwarded.request().length() > method.requestBytes
+        ? refusal("the request is longer than " + method.requestBytes + " bytes")
+        : new Call(this, method, forwarded).start();
+  }
+
+  private static CompletableFuture<Bytes> refusal(String text) {
+    return CompletableFuture.failedFuture(new RpcException(Reason.REFUSED, text));
+  }
+
+  /// Makes an agent, or the server that forwards its call, try another server.
+  void requireHealthy() {
+    if (agent.rpc().gate().isDiverting()) {
+      throw new RpcException(Reason.UNREACHABLE, "this server is not healthy");
+    }
+  }
+
+  /// The values that the reply to a query reports.
+  ReplicaStatus.Contact contact(Freshness freshness) {
+    return freshness == Freshness.CURRENT ? Answer.CURRENT : server.replica().contact();
   }
 }

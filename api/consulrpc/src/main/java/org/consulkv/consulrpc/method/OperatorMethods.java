@@ -1,23 +1,31 @@
 package org.consulkv.consulrpc.method;
 
-import static org.consulkv.consulrpc.api.HttpEquivalent.delete;
-import static org.consulkv.consulrpc.api.HttpEquivalent.get;
-import static org.consulkv.consulrpc.api.HttpEquivalent.post;
-import static org.consulkv.consulrpc.api.HttpEquivalent.put;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.consulrpc.api.HttpEquivalent;
-import org.consulkv.consulrpc.route.InternalRoutes;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
+import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
+import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
+import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
+import org.consulkv.node.event.UserEvent;
+import org.consulkv.server.Capabilities;
+import org.consulkv.server.cluster.autopilot.AutopilotJson;
+import org.consulkv.server.cluster.autopilot.AutopilotOperations;
+import org.consulkv.server.cluster.operator.RaftConfiguration;
+import org.consulkv.server.cluster.operator.RaftOperations;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.json.JsonTypes;
 
 /// Status, events, the keyring, Raft and autopilot.
 final class OperatorMethods {
-  private static final String KEYRING = "/v1/operator/keyring";
-  private static final String AUTOPILOT = "/v1/operator/autopilot/";
 
   /// The states of a member, in the order of their numbers.
   private static final List<String> SERF_STATES =
@@ -26,78 +34,114 @@ final class OperatorMethods {
   private OperatorMethods() {}
 
   static void addTo(Methods methods) {
-    methods.on("Status.Ping", _ -> CompletableFuture.completedFuture(Call.object()));
-    methods.plain("Status.Leader", call -> call.send(get("/v1/status/leader")));
-    methods.plain("Status.Peers", call -> call.send(get("/v1/status/peers")));
+    Capabilities server = methods.server.capabilities();
+    RaftOperations raft = server.raft();
+    methods
+        .query(
+            "Status.Leader",
+            call -> call.run(new RaftOperations.Leader(raft), JsonTypes.TEXT::write))
+        .open();
+    methods
+        .query(
+            "Status.Peers",
+            call -> call.run(new RaftOperations.Peers(raft), JsonTypes.TEXTS::write))
+        .open();
     var unknown = new UnknownFields("Internal.EventFire", Shapes.of("Event"));
-    methods.on(
-        "Internal.EventFire", call -> call.send(event(call, unknown)).thenApply(Answer::meta));
-    methods.on("Internal.KeyringOperation", OperatorMethods::keyring);
-
-    methods.plain(
-        "Operator.RaftGetConfiguration", call -> call.read(get("/v1/operator/raft/configuration")));
-    methods.silent("Operator.RaftRemovePeerByID", call -> removePeer(call, "id", "ID"));
-    methods.silent(
-        "Operator.RaftRemovePeerByAddress", call -> removePeer(call, "address", "Address"));
-
-    methods.plain(
-        "Operator.AutopilotGetConfiguration", call -> call.read(get(AUTOPILOT + "configuration")));
-    methods.plain(
-        "Operator.AutopilotSetConfiguration",
+    methods.write("Internal.EventFire", call -> fire(call, unknown)).onAnyServer();
+    methods.write("Internal.KeyringOperation", OperatorMethods::keyring).onAnyServer();
+    methods.query(
+        "Operator.RaftGetConfiguration",
+        call -> call.run(new RaftOperations.Configuration(raft), RaftConfiguration.JSON::write));
+    methods.write(
+        "Operator.RaftRemovePeerByID",
         call ->
-            call.send(
-                put(AUTOPILOT + "configuration")
-                    .with(
-                        "cas",
-                        call.flag("CAS")
-                            ? Call.number(call.field("Config").path("ModifyIndex"))
-                            : ""),
-                call.fields("Config")));
-    methods.on(
+            call.run(new RaftOperations.Remove(raft, call.text("ID"), ""))
+                .thenApply(Answer::nothing));
+    methods.write(
+        "Operator.RaftRemovePeerByAddress",
+        call ->
+            call.run(new RaftOperations.Remove(raft, "", call.text("Address")))
+                .thenApply(Answer::nothing));
+    methods.query(
+        "Operator.AutopilotGetConfiguration",
+        call ->
+            call.run(
+                new AutopilotOperations.Configuration(server.autopilotConfig()),
+                AutopilotJson.CONFIG::write));
+    methods.write("Operator.AutopilotSetConfiguration", OperatorMethods::configure);
+    methods.query(
         "Operator.ServerHealth",
         call ->
-            call.send(
-                    get(AUTOPILOT + "health"),
-                    it -> it.status() == 429 && it.body().toUtf8().startsWith("{"))
+            call.answer(
+                    call.run(new AutopilotOperations.Health(server.autopilot())),
+                    AutopilotJson.HEALTH::write)
                 .thenApply(answer -> health(answer.tree())));
-    methods.on(
+    methods.query(
         "Operator.AutopilotState",
-        call -> call.send(get(AUTOPILOT + "state")).thenApply(answer -> state(answer.tree())));
+        call ->
+            call.answer(
+                    call.run(new AutopilotOperations.State(server.autopilot())),
+                    AutopilotJson.STATE::write)
+                .thenApply(answer -> state(answer.tree())));
   }
 
   /// The agent has given the event its id, and has returned it to its client. Only the name of the
-  /// call counts, which is the one that is authorized. The event has a new id in another
-  /// datacenter.
-  private static HttpEquivalent event(Call call, UnknownFields unknown) {
-    JsonNode event =
+  /// call counts, which is the one that is authorized.
+  private static CompletableFuture<ObjectNode> fire(Call call, UnknownFields unknown) {
+    call.caller().require(Permission.of(Resource.EVENT, Access.WRITE, call.text("Name")));
+    JsonNode sent =
         unknown.check(WireDecoder.decode(Shapes.of("Event"), Call.bytes(call.field("Payload"))));
-    return (call.isRemote() ? put("/v1/event/fire/") : put(InternalRoutes.EVENT))
-        .named(call.text("Name"))
-        .with("id", event.path("ID").asText())
-        .with("node", event.path("nf").asText())
-        .with("service", event.path("sf").asText())
-        .with("tag", event.path("tf").asText())
-        .body(Call.bytes(event.path("p")));
+    UUID id;
+    try {
+      id = UUID.fromString(sent.path("ID").asText());
+    } catch (IllegalArgumentException e) {
+      throw new ApiException(ErrorKind.BAD_REQUEST, "the ID of the event is not a UUID", e);
+    }
+    var event =
+        new UserEvent(
+            id,
+            call.required("Name"),
+            Call.bytes(sent.path("p")),
+            sent.path("nf").asText(),
+            sent.path("sf").asText(),
+            sent.path("tf").asText(),
+            0);
+    return call.follow(call.agent().events().fire(event))
+        .thenApply(_ -> Answer.meta(1, Answer.CURRENT));
   }
 
   private static CompletableFuture<ObjectNode> keyring(Call call) {
-    HttpEquivalent request =
+    KeyringAction action =
         switch (call.text("Operation")) {
-          case "list" -> get(KEYRING);
-          case "install" -> post(KEYRING);
-          case "use" -> put(KEYRING);
-          case "remove" -> delete(KEYRING);
+          case "list" -> KeyringAction.LIST;
+          case "install" -> KeyringAction.INSTALL;
+          case "use" -> KeyringAction.USE;
+          case "remove" -> KeyringAction.REMOVE;
           default -> throw call.unknown("Operation");
         };
-    request
-        .with("relay-factor", call.text("RelayFactor"))
-        .with("local-only", call.text("LocalOnly"));
-    return (call.text("Key").isEmpty() ? call.send(request) : call.send(request, call.only("Key")))
-        .thenApply(answer -> answer.as("Responses"));
+    call.caller().require(action.permission());
+    boolean lists = action == KeyringAction.LIST;
+    var request =
+        new KeyringRequest(
+            action,
+            lists ? "" : call.required("Key"),
+            Math.clamp(call.field("RelayFactor").asLong(), -1, Integer.MAX_VALUE),
+            call.flag("LocalOnly"),
+            call.secret());
+    return call.answer(call.agent().keyrings().runOrFail(request), KeyringReport.JSON.list()::write)
+        .thenApply(answer -> lists ? answer.as("Responses") : answer.meta());
   }
 
-  private static CompletableFuture<Answer> removePeer(Call call, String parameter, String field) {
-    return call.send(delete("/v1/operator/raft/peer").with(parameter, call.text(field)));
+  private static CompletableFuture<JsonNode> configure(Call call) {
+    OptionalLong expectedIndex =
+        call.flag("CAS")
+            ? OptionalLong.of(call.field("Config").path("ModifyIndex").asLong())
+            : OptionalLong.empty();
+    var config = call.decode(call.fields("Config"), AutopilotJson.CONFIG::read);
+    return call.run(
+        new AutopilotOperations.Configure(
+            call.capabilities().autopilotConfig(), config, expectedIndex),
+        JsonTypes.FLAG::write);
   }
 
   private static JsonNode health(JsonNode health) {
@@ -108,7 +152,8 @@ final class OperatorMethods {
     return health;
   }
 
-  /// The API has the fields of a server side by side; the shapes of the three groups select theirs.
+  /// The mapping has the fields of a server side by side; the shapes of the three groups select
+  /// theirs.
   private static JsonNode state(JsonNode state) {
     for (JsonNode each : state.path("Servers")) {
       var server = (ObjectNode) each;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.consulrpc.wire.Shape;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.translation.DroppedFields;
 import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ final class UnknownFields {
   /// Returns its argument.
   ///
   /// @param decoded has no unknown fields that are empty
-  /// @throws RpcException if a field must not be ignored
+  /// @throws ApiException if a field must not be ignored
   JsonNode check(JsonNode decoded) {
     visit(request, decoded, "");
     return decoded;
@@ -67,7 +68,7 @@ final class UnknownFields {
       reportOnce(path + Excerpts.ends(name, MAX_NAME_CHARS));
     } else if (verdict.get() != Verdict.HARMLESS
         && !(verdict.get() == Verdict.ONLY_DEFAULT && value.asText().equals("default"))) {
-      throw Call.refused(path + name + ": consul-kv excludes this feature");
+      throw ApiException.refused(path + name + ": consul-kv excludes this feature");
     }
   }
 
@@ -82,7 +83,7 @@ final class UnknownFields {
 
   private synchronized boolean remember(String field) {
     if (logged.size() >= MAX_LOGGED && !logged.contains(field)) {
-      throw Call.refused("unknown field " + field);
+      throw ApiException.refused("unknown field " + field);
     }
     return logged.add(field);
   }

@@ -1,19 +1,24 @@
 package org.consulkv.consulrpc.subscribe;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.consulkv.consulrpc.api.ApiClient;
-import org.consulkv.consulrpc.api.HttpEquivalent;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
+import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; the feeds are confined to one worker thread.
 final class Feeds {
-  /// The API ends a wait when permissions change. This limits the delay if they do so between two
-  /// reads.
-  private static final String WAIT = "2m";
+  /// The gateway ends a wait when permissions change. This limits the delay if they do so between
+  /// two reads.
+  private static final Duration WAIT = Duration.ofMinutes(2);
 
-  /// The reads that the API works on at a time, ahead of the calls of all agents. One that waits
-  /// for a change does not count.
+  /// The reads that the gateway works on at a time, ahead of the calls of all agents. One that
+  /// waits for a change does not count.
   private static final int MAX_RUNNING = 32;
 
   /// Receives the results of a query. Its methods must not block.
@@ -48,12 +53,12 @@ final class Feeds {
   private final Map<Query, Feed> feeds = new HashMap<>();
   private final SequencedSet<Feed> queued = new LinkedHashSet<>();
   private final Views views = new Views();
-  private final ApiClient api;
+  private final RpcHandler source;
   private final LongSupplier restoreIndex;
   private int running;
 
-  Feeds(ApiClient api, LongSupplier restoreIndex) {
-    this.api = api;
+  Feeds(RpcHandler source, LongSupplier restoreIndex) {
+    this.source = source;
     this.restoreIndex = restoreIndex;
   }
 
@@ -70,6 +75,14 @@ final class Feeds {
         feed.leave(subscriber);
       }
     });
+  }
+
+  private Views.Shared view(Bytes answer) {
+    List<@Nullable Object> values = WireDecoder.values(answer, 2);
+    if (values.getFirst() instanceof Long index && values.getLast() instanceof Bytes instances) {
+      return views.of(index, instances);
+    }
+    throw new RpcException(Reason.LOST, "malformed answer to the read of a subscription");
   }
 
   private void startNext() {
@@ -159,13 +172,20 @@ final class Feeds {
 
     /// The answer is compared with known ones at once, so that its copies do not wait in a queue.
     private CompletableFuture<Result> send(RunningCall call) {
-      HttpEquivalent request = query.read();
-      if (blocks && latest != null) {
-        request.with("index", Long.toString(latest.view.index())).with("wait", WAIT);
-      }
+      Bytes request = query.read(blocks && latest != null ? latest.view.index() : 0, WAIT);
       long restoredBefore = restoreIndex.getAsLong();
-      return api.send(request, members.getLast().peer(), call)
-          .thenApply(response -> views.of(response.index(), response.requireOk().body()))
+      CompletableFuture<Bytes> answer =
+          members.getLast().peer().calls(() -> source.answer(request));
+      if (answer instanceof RunningCall read) {
+        var _ = call.whenComplete((_, _) -> read.cancel(false));
+        read.whenIdle(() -> {
+          if (!read.isDone()) {
+            call.beginWait();
+          }
+        });
+      }
+      return answer
+          .thenApply(Feeds.this::view)
           .thenCompose(
               shared -> shared.view().thenApply(view -> new Result(shared, view, restoredBefore)));
     }

@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.consulkv.consulrpc.api.ErrorTexts;
+import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

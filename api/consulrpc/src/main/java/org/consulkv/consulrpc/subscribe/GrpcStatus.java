@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http2.Http2Headers;
 import java.util.HexFormat;
-import org.consulkv.consulrpc.api.ErrorTexts;
+import org.consulkv.consulrpc.wire.ErrorTexts;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// The end of a gRPC call.
-record GrpcStatus(int code, String message) {
+///
+/// @param lasting whether the agent cannot read the instances any more
+record GrpcStatus(int code, String message, boolean lasting) {
   static final int UNKNOWN = 2;
   static final int INVALID_ARGUMENT = 3;
   static final int DEADLINE_EXCEEDED = 4;
@@ -24,9 +28,17 @@ record GrpcStatus(int code, String message) {
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
+  GrpcStatus(int code, String message) {
+    this(code, message, false);
+  }
+
   static GrpcStatus of(Throwable failure) {
-    String text = ErrorTexts.of(failure);
-    return new GrpcStatus(text.equals(ErrorTexts.NO_LEADER) ? UNAVAILABLE : UNKNOWN, text);
+    RpcException error = ErrorTexts.toRpc(failure);
+    ErrorKind kind = ErrorTexts.kind(error);
+    return new GrpcStatus(
+        kind == ErrorKind.NO_LEADER ? UNAVAILABLE : UNKNOWN,
+        ErrorTexts.of(error),
+        kind == ErrorKind.FORBIDDEN || kind == ErrorKind.TOO_LARGE);
   }
 
   /// Adds this status to the last headers of a response, and returns them.

@@ -1,7 +1,9 @@
 package org.consulkv.consulrpc.subscribe;
 
 import java.io.IOException;
-import org.consulkv.consulrpc.api.HttpEquivalent;
+import java.time.Duration;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.state.codec.MessageReader;
 
 /// The only message that a subscriber sends.
@@ -32,18 +34,25 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
   ///
   /// @param connect whether it is about the instances through which the mesh reaches the service
   record Query(String service, boolean connect, String datacenter, String token) {
-    /// A read that any server may answer.
-    HttpEquivalent read() {
-      return HttpEquivalent.get(connect ? "/v1/health/connect/" : "/v1/health/service/")
-          .named(service)
-          .with("stale", true)
-          .with("dc", datacenter)
-          .token(token);
+    /// Encodes a read that any server may answer.
+    ///
+    /// @param index 0 for one that does not block
+    Bytes read(long index, Duration wait) {
+      MsgWriter read = new MsgWriter().map(7);
+      read.text("ServiceName").text(service).text("Connect").bool(connect);
+      read.text("Datacenter").text(datacenter).text("Token").text(token);
+      read.text("AllowStale").bool(true).text("MinQueryIndex").unsigned(index);
+      return read.text("MaxQueryTime").integer(wait.toNanos()).toBytes();
+    }
+
+    /// The estimated memory of its names, of which a read keeps several forms.
+    long memoryBytes() {
+      return 4L * (service.length() + datacenter.length() + token.length());
     }
 
     @Override
     public String toString() {
-      return read().target(); // without the token
+      return "Query[" + service + "]"; // without the token
     }
   }
 

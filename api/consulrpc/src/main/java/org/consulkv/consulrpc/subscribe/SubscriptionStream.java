@@ -19,9 +19,7 @@ import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.wire.WireEncoder;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.OutputBudget;
@@ -138,7 +136,7 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
       finish(GrpcStatus.UNIMPLEMENTED, "this server does not support " + decoded.unsupported());
     } else if (decoded.query().service().isEmpty()) {
       finish(GrpcStatus.INVALID_ARGUMENT, "the request names no service");
-    } else if (acquire((int) (decoded.query().read().memoryBytes() / PERMIT_BYTES))) {
+    } else if (acquire((int) (decoded.query().memoryBytes() / PERMIT_BYTES))) {
       stopReceiving();
       request = decoded;
       feeds.join(decoded.query(), this);
@@ -170,10 +168,9 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
   /// cannot read them any more, it is reset first, and gets the error when it subscribes again.
   @Override
   public void end(GrpcStatus status) {
-    boolean lasting =
-        Stream.of("ACL not found", "Permission denied", WireEncoder.TOO_LONG)
-            .anyMatch(status.message()::startsWith);
-    onLoop(() -> finish(lasting && (sent != null || resumes()) ? GrpcStatus.RESET : status));
+
+    onLoop(
+        () -> finish(status.lasting() && (sent != null || resumes()) ? GrpcStatus.RESET : status));
   }
 
   private boolean resumes() {

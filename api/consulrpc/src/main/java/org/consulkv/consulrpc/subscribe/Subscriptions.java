@@ -2,11 +2,11 @@ package org.consulkv.consulrpc.subscribe;
 
 import io.netty.channel.ChannelPipeline;
 import java.time.Duration;
-import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.node.Agent;
 import org.consulkv.ports.rpc.RequestGate;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 
@@ -52,9 +52,10 @@ public final class Subscriptions {
   }
 
   /// @param agent a server
-  public Subscriptions(Agent agent, ApiClient api) {
+  /// @param read reads the instances of a service, as `ConsulMethods` describes it
+  public Subscriptions(Agent agent, RpcHandler read) {
     this(
-        api,
+        read,
         new Running(agent.server().orElseThrow(), agent.rpc().gate()),
         MAX_LEADERLESS,
         MemoryPlan.PROCESS.openRequests());
@@ -62,8 +63,9 @@ public final class Subscriptions {
 
   /// @param maxLeaderless how long a server without a leader keeps its agents
   /// @param streams counts the memory of the subscriptions
-  public Subscriptions(ApiClient api, ServerState server, Duration maxLeaderless, Account streams) {
-    feeds = new Feeds(api, server::restoreIndex);
+  public Subscriptions(
+      RpcHandler read, ServerState server, Duration maxLeaderless, Account streams) {
+    feeds = new Feeds(read, server::restoreIndex);
     this.server = server;
     this.maxLeaderless = maxLeaderless;
     this.streams = streams;

@@ -46,7 +46,7 @@ final class View {
   private final Map<View, Bytes> changes = new WeakHashMap<>();
   private @Nullable Bytes snapshot;
 
-  /// @param json the body of `/v1/health/service`
+  /// @param json a list of instances with their checks
   View(long index, Bytes json) {
     this.index = index;
     bytes = 2L * json.length();

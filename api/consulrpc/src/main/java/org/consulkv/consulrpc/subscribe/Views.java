@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.limits.turns.WorkerThreads;
 
-/// Converts answers of the API to views. Equal answers share one, so agents with different tokens
+/// Converts the results of reads to views. Equal answers share one, so agents with different tokens
 /// and the same permissions cost one conversion, and its memory once.
 ///
 /// Threading: thread-safe; the table is guarded by this object's monitor.
@@ -45,7 +45,7 @@ final class Views {
       known.remove(answer); // `put` would keep the previous key
       known.put(answer, new WeakReference<>(added));
     }
-    // The API refuses long answers while this budget is exceeded, which bounds the queue.
+    // Long answers are refused while this budget is exceeded, which bounds the queue.
     OutputBudget.Charge queued =
         OutputBudget.PROCESS.charge(body.length(), OutputBudget.Shared.NONE);
     var _ =

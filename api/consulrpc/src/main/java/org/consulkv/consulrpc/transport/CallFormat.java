@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import java.util.Set;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
-import org.consulkv.consulrpc.api.ErrorTexts;
+import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;

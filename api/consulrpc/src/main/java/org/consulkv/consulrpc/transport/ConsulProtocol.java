@@ -8,7 +8,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.consulkv.consulrpc.api.ApiStreams;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -37,14 +36,13 @@ public final class ConsulProtocol implements ForeignProtocol {
 
   private final RpcMethods methods;
   private final Set<String> services;
-  private final ApiStreams snapshots;
+  private final Snapshots snapshots;
   private final BiConsumer<ChannelPipeline, RpcPeer> grpc;
 
   /// @param methods all that calls can reach
-  /// @param snapshots the API, of which only `/v1/snapshot` is requested
   /// @param grpc appends the handlers of HTTP/2
   public ConsulProtocol(
-      RpcMethods methods, ApiStreams snapshots, BiConsumer<ChannelPipeline, RpcPeer> grpc) {
+      RpcMethods methods, Snapshots snapshots, BiConsumer<ChannelPipeline, RpcPeer> grpc) {
     this.grpc = grpc;
     this.methods = methods;
     this.snapshots = snapshots;

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
@@ -16,13 +19,13 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON of an answer, which is encoded once for all replies that contain it.
+/// The JSON of a result, which is encoded once for all replies that contain it.
 ///
 /// Threading: thread-safe. Its lock is held while it is encoded, so that others wait for the
 /// result.
 
 public final class JsonBody {
-  /// Answers of the API have no limits on the length of their texts.
+  /// Results have no limits on the length of their texts.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -33,6 +36,8 @@ public final class JsonBody {
                   .build())
           .build();
 
+  private static final Bytes NULL = Bytes.utf8("null");
+
   private final Bytes json;
   private @Nullable Shape shape;
   private Bytes encoded = Bytes.EMPTY;
@@ -41,7 +46,7 @@ public final class JsonBody {
     this.json = json;
   }
 
-  /// Writes a tree, as the body of a request.
+  /// Writes a tree.
   public static Bytes print(JsonNode tree) {
     return Bytes.owning(
         Json.bytes(
@@ -54,8 +59,52 @@ public final class JsonBody {
             }));
   }
 
-  public boolean has(Bytes content) {
-    return json.equals(content);
+  /// Writes a result; empty if it is longer than the limit.
+  public static Optional<JsonBody> write(Json.Content content, long limitBytes) {
+    var out = new Bounded(limitBytes);
+    try {
+      Json.write(out, false, content);
+    } catch (IOException e) {
+      if (!out.exceeded) {
+        throw new UncheckedIOException("failed to write JSON to memory", e);
+      }
+    }
+    return out.exceeded
+        ? Optional.empty()
+        : Optional.of(new JsonBody(Bytes.owning(out.bytes.toByteArray())));
+  }
+
+  /// Threading: confined to the thread that writes.
+  private static final class Bounded extends OutputStream {
+    final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    private final long limitBytes;
+    boolean exceeded;
+
+    Bounded(long limitBytes) {
+      this.limitBytes = limitBytes;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] part, int offset, int length) throws IOException {
+      exceeded |= bytes.size() + (long) length > limitBytes;
+      if (exceeded) {
+        throw new IOException("the result is longer than its limit");
+      }
+      bytes.write(part, offset, length);
+    }
+  }
+
+  public Bytes json() {
+    return json;
+  }
+
+  public boolean isNull() {
+    return json.equals(NULL);
   }
 
   public int length() {

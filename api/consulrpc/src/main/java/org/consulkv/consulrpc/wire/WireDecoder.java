@@ -11,6 +11,7 @@ import static org.consulkv.consulrpc.wire.Shape.Scalar.UINT;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
@@ -19,7 +20,9 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgMap;
@@ -28,14 +31,16 @@ import org.consulkv.base.msgpack.MsgScanner;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the MessagePack of a request to the JSON that the API reads: bytes become Base64 and
-/// times RFC 3339.
+/// Converts the MessagePack of a request to the tree that the mappings of the server read. Times
+/// become RFC 3339.
 ///
 /// Agents send every field. One with its zero value is left out, but an empty list or map is not. A
-/// field that the shape lacks is kept unless it is empty, so that the API refuses what it does not
-/// support in the request of a later release.
+/// field that the shape lacks is kept unless it is empty, so that a mapping refuses what it does
+/// not support in the request of a later release.
 public final class WireDecoder {
   /// Deep enough for the free-form settings of a proxy.
   private static final int MAX_DEPTH = 32;
@@ -81,6 +86,79 @@ public final class WireDecoder {
   /// @throws RpcException if the value is malformed or does not have the shape
   public static JsonNode decode(Shape shape, Bytes encoded) {
     return convert(shape, "the body", values(encoded, 1).getFirst());
+  }
+
+  /// Decodes only the scalar fields of a request, without `Value`. It builds no more values than
+  /// the shape has. The map of a request in a byte string is its second value.
+  ///
+  /// @throws RpcException if the request is malformed
+  public static JsonNode head(Shape shape, Bytes encoded) {
+    try {
+      var in = new MsgReader(encoded, 0);
+      Object head = scalars(shape, in);
+      if (head instanceof Bytes wrapped) {
+        in = new MsgReader(wrapped, 0);
+        in.skip();
+        head = scalars(shape, in);
+      }
+      return convert(shape, "the body", head);
+    } catch (MalformedException e) {
+      throw new RpcException(Reason.REFUSED, "malformed request: " + e.getMessage(), e);
+    }
+  }
+
+  private static @Nullable Object scalars(Shape shape, MsgReader in) throws MalformedException {
+    if (shape instanceof Shape.Nilable(Shape inner)) {
+      return scalars(inner, in);
+    }
+    long size = shape instanceof Shape.Struct ? in.mapSize() : -1;
+    if (size < 0) {
+      return in.value();
+    }
+    Map<String, @Nullable Object> entries = new HashMap<>();
+    for (long i = 0; i < size; i++) {
+      String name = in.value() instanceof Bytes key ? key.toUtf8() : "";
+      Shape field = ((Shape.Struct) shape).fields().get(name);
+      if (field == null || name.equals("Value") || isUnbounded(field)) {
+        in.skip();
+      } else {
+        entries.put(name, scalars(field, in));
+      }
+    }
+    return new MsgMap(entries);
+  }
+
+  private static boolean isUnbounded(Shape shape) {
+    return switch (shape) {
+      case Shape.Nilable(Shape inner) -> isUnbounded(inner);
+      case Shape.ListOf _, Shape.MapOf _ -> true;
+      case Shape.Scalar scalar -> scalar == ANY;
+      case Shape.Struct _ -> false;
+    };
+  }
+
+  /// Applies the limits of a JSON body to a decoded value. Its length is a lower bound.
+  ///
+  /// @throws ApiException if it exceeds one
+  public static void requireSize(JsonNode body, long maxBytes, int maxValues) {
+    long[] size = new long[2];
+    measure(body, size);
+    if (size[0] > maxBytes || size[1] > maxValues) {
+      throw new ApiException(
+          ErrorKind.TOO_LARGE,
+          "Request body too large, max size: " + maxBytes + " bytes and " + maxValues + " values");
+    }
+  }
+
+  /// @param size the bytes and the values so far
+  private static void measure(JsonNode value, long[] size) {
+    size[0] +=
+        value instanceof BinaryNode binary
+            ? binary.binaryValue().length * 4L / 3
+            : value.isTextual() ? value.textValue().length() : 1;
+    size[1]++;
+    value.fieldNames().forEachRemaining(name -> size[0] += name.length());
+    value.forEach(each -> measure(each, size));
   }
 
   /// Converts a value of [MsgReader].

@@ -26,6 +26,8 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// Converts JSON to the MessagePack of a reply, without building a tree of it. A reply has exactly
 /// the fields of its shape: those that the JSON lacks get their zero values. A `null` stays nil,
@@ -38,8 +40,6 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 public final class WireEncoder {
   public static final String INLINE = "";
 
-  public static final String TOO_LONG =
-      "the answer is too long for an agent of Consul now; ask for less, or ask a server";
   static final int TIME_BYTES = 15;
   static final Instant ZERO_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
@@ -51,6 +51,19 @@ public final class WireEncoder {
   private final MsgWriter out = new MsgWriter();
 
   private WireEncoder() {}
+
+  /// Refuses a reply that does not fit into memory.
+  public static final class TooLongException extends ApiException {
+    private TooLongException() {
+      super(
+          ErrorKind.TOO_LARGE,
+          "the answer is too long for an agent of Consul now; ask for less, or ask a server");
+    }
+  }
+
+  public static TooLongException tooLong() {
+    return new TooLongException();
+  }
 
   /// @throws RpcException if the value does not have the shape
   public static Bytes encode(Shape shape, JsonNode value) {
@@ -86,14 +99,13 @@ public final class WireEncoder {
     }
   }
 
-  /// A name with a slash can select another endpoint than the method expects.
   private static RpcException misfit(Exception cause) {
     return new RpcException(Reason.REFUSED, "the answer does not fit the method", cause);
   }
 
   private void value(Shape shape, JsonParser json) throws IOException {
     if (out.length() > MAX_BYTES) {
-      throw new RpcException(Reason.REFUSED, TOO_LONG);
+      throw tooLong();
     }
     JsonToken token = json.currentToken();
     if (token == null || token == JsonToken.VALUE_NULL || token == JsonToken.NOT_AVAILABLE) {

@@ -7,15 +7,32 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.consulrpc.wire.JsonBody;
+import org.consulkv.consulrpc.wire.Shape;
+import org.consulkv.consulrpc.wire.Shapes;
+import org.consulkv.consulrpc.wire.WireDecoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class UnknownFieldsTest {
-  private final FakeApi api = new FakeApi("[]");
+  private final Map<String, UnknownFields> methods = new HashMap<>();
+
+  /// Sends exactly the given fields, also those that the method does not have.
+  private JsonNode send(String method, String request) {
+    Shape shape = Shapes.of(method + ".request");
+    Bytes encoded = new JsonBody(Bytes.utf8(request.replace('\'', '"'))).encoded(Shape.Scalar.ANY);
+    return methods
+        .computeIfAbsent(method, name -> new UnknownFields(name, shape))
+        .check(WireDecoder.decode(shape, encoded));
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -32,8 +49,7 @@ class UnknownFieldsTest {
           Intention.Check | {'Check':{'SourcePartition':'p'}} | Check.SourcePartition
           """)
   void refusesAFieldThatSelectsOtherData(String method, String request, String field) {
-    assertThatThrownBy(() -> api.send(method, request)).hasMessageContaining(field + ": ");
-    assertThat(api.queries).isEmpty();
+    assertThatThrownBy(() -> send(method, request)).hasMessageContaining(field + ": ");
   }
 
   @Test
@@ -53,8 +69,8 @@ class UnknownFieldsTest {
     appender.start();
     logger.addAppender(appender);
     try {
-      api.send("Catalog.ListNodes", request);
-      api.send("Catalog.ListNodes", request);
+      send("Catalog.ListNodes", request);
+      send("Catalog.ListNodes", request);
     } finally {
       logger.detachAppender(appender);
       logger.setLevel(before);
@@ -71,11 +87,11 @@ class UnknownFieldsTest {
   @Test
   void refusesTheFieldsThatItHasNoRoomToRemember() {
     for (int i = 0; i < 32; i++) {
-      api.send("Health.NodeChecks", "{'F" + i + "':true}");
+      send("Health.NodeChecks", "{'F" + i + "':true}");
     }
 
-    assertThatThrownBy(() -> api.send("Health.NodeChecks", "{'More':true}"))
+    assertThatThrownBy(() -> send("Health.NodeChecks", "{'More':true}"))
         .hasMessageContaining("More");
-    assertThat(api.call("Health.NodeChecks", "{'F0':true}").has("Index")).isTrue();
+    assertThat(send("Health.NodeChecks", "{'F0':true}").has("F0")).isTrue();
   }
 }

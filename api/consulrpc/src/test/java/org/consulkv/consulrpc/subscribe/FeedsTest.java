@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.consulrpc.api.ApiClient;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
-import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -16,16 +14,8 @@ class FeedsTest {
   private static final Query WEB = new Query("web", false, "dc1", "");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final ApiClient refusing =
-      new ApiClient(
-          new RpcMethods()
-              .on(
-                  ApiCalls.API.name(),
-                  _ ->
-                      CompletableFuture.failedFuture(
-                          new RpcException(RpcException.Reason.REFUSED, "refused")))
-              .onStream(ApiCalls.API_STREAM.name(), (_, _) -> {}),
-          "dc1");
+  private final RpcMethods.RpcHandler refusing =
+      _ -> CompletableFuture.failedFuture(new RpcException(RpcException.Reason.REFUSED, "refused"));
 
   @Test
   void servesOthersAfterASubscriberThrew() {

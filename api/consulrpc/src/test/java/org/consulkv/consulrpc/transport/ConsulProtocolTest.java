@@ -22,13 +22,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
-import org.consulkv.consulrpc.api.ApiResponse;
-import org.consulkv.consulrpc.api.ApiStreams;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.rpc.RpcTls;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsulProtocolTest {
   private static final byte[] CALL =
       new MsgWriter().map(1).text("ServiceMethod").text("Test.Count").map(0).toBytes().shared();
-  private static final ApiStreams NO_API = (_, _, _) -> {};
+  private static final Snapshots NO_API = (_, _, _) -> {};
+
+  private static final Bytes SAVED =
+      Snapshots.reply("", 90, new ReplicaStatus.Contact(true, Duration.ZERO));
 
   private final AtomicInteger executed = new AtomicInteger();
 
@@ -85,9 +89,10 @@ class ConsulProtocolTest {
 
   @Test
   void refusesASaveAsRecorded() throws IOException {
-    ApiStreams api =
-        (_, _, receiver) ->
-            receiver.begin(head(403, 0, "")).write("Permission denied".getBytes(UTF_8));
+    Snapshots api =
+        (_, _, _) -> {
+          throw new ApiException(ErrorKind.FORBIDDEN, "Permission denied");
+        };
 
     assertThat(exchange(recorded(1), new byte[0], api)).isEqualTo(hex(recorded(1), "reply_hex"));
   }
@@ -95,9 +100,7 @@ class ConsulProtocolTest {
   @Test
   void savesAsRecorded() throws IOException {
     byte[] archive = "archive".repeat(1 << 20).getBytes(UTF_8);
-    ApiStreams api =
-        (_, _, receiver) ->
-            receiver.begin(head(200, 90, "X-Consul-Knownleader: true\r\n")).write(archive);
+    Snapshots api = (_, _, receiver) -> receiver.begin(SAVED).write(archive);
 
     assertThat(exchange(recorded(2), new byte[0], api))
         .isEqualTo(hex(recorded(2), "reply_hex").concat(Bytes.owning(archive)));
@@ -107,10 +110,10 @@ class ConsulProtocolTest {
   void restoresAsRecorded() throws IOException {
     byte[] archive = "archive".repeat(1 << 20).getBytes(UTF_8);
     var restored = new CompletableFuture<Bytes>();
-    ApiStreams api =
+    Snapshots api =
         (_, body, receiver) -> {
           restored.complete(Bytes.owning(body.readAllBytes()));
-          receiver.begin(head(200, 0, "X-Consul-Knownleader: false\r\n"));
+          receiver.begin(Snapshots.reply("", 0, ReplicaStatus.Contact.NONE));
         };
 
     assertThat(exchange(recorded(3), archive, api)).isEqualTo(hex(recorded(3), "reply_hex"));
@@ -119,20 +122,16 @@ class ConsulProtocolTest {
 
   @Test
   void resetsTheConnectionIfASaveFailsAfterItsReply() {
-    ApiStreams api =
+    Snapshots api =
         (_, _, receiver) -> {
-          receiver.begin(head(200, 90, "")).write(1);
+          receiver.begin(SAVED).write(1);
           throw new IOException("the leader is gone");
         };
 
     assertThatIOException().isThrownBy(() -> exchange(recorded(2), new byte[0], api));
   }
 
-  private static ApiResponse head(int status, long index, String lines) {
-    return new ApiResponse(status, index, lines, Bytes.EMPTY);
-  }
-
-  private Bytes exchange(JsonNode recorded, byte[] archive, ApiStreams api) throws IOException {
+  private Bytes exchange(JsonNode recorded, byte[] archive, Snapshots api) throws IOException {
     try (RpcServer server = start(Optional.empty(), api);
         Socket socket = send(server, 5, hex(recorded, "request_hex").shared())) {
       socket.getOutputStream().write(archive);
@@ -173,7 +172,7 @@ class ConsulProtocolTest {
             });
   }
 
-  private RpcServer start(Optional<RpcTls> tls, ApiStreams api) throws IOException {
+  private RpcServer start(Optional<RpcTls> tls, Snapshots api) throws IOException {
     var own = new RpcMethods();
     own.sharePortWith(new ConsulProtocol(counting(), api, (_, _) -> executed.incrementAndGet()));
     return listen(own, tls);
@@ -195,17 +194,5 @@ class ConsulProtocolTest {
     Bytes all = Bytes.owning(new byte[] {(byte) first}).concat(Bytes.owning(rest));
     socket.getOutputStream().write(all.shared());
     return socket;
-  }
-
-  @Test
-  void refusesARestoreWithAnUnknownField() throws IOException {
-    Bytes request = new MsgWriter().map(2).text("Op").integer(1).text("Dry").bool(true).toBytes();
-    try (RpcServer server = start(Optional.empty(), NO_API);
-        var socket = send(server, 5, request.toArray())) {
-      socket.shutdownOutput();
-
-      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
-          .contains("unknown field Dry");
-    }
   }
 }

@@ -3,12 +3,15 @@ package org.consulkv.consulrpc.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,7 +74,7 @@ class WireDecoderTest {
     }
 
     assertThatThrownBy(() -> WireEncoder.encode(Shape.Scalar.ANY, reply))
-        .hasMessage(WireEncoder.TOO_LONG);
+        .isInstanceOf(WireEncoder.TooLongException.class);
   }
 
   @Test
@@ -86,6 +89,24 @@ class WireDecoderTest {
       String json = "{'Tags':[" + String.join(",", Collections.nCopies(length, "'t'")) + "]}";
 
       assertThat(decode("Service", encode(Shapes.of("Service"), json))).isEqualTo(json);
+    }
+  }
+
+  @Test
+  void theHeadHasNoListsAndNoValues() {
+    var request = new MsgWriter().map(4).text("Other").array(1).nil().text("DirEnt").map(2);
+    request.text("Value").text("long").text("Session").text("s").text("Token").text("secret");
+    Bytes encoded = request.text("Op").text("set").toBytes();
+    Bytes wrapped =
+        new MsgWriter().raw(new MsgWriter().text("kind").append(encoded).toBytes()).toBytes();
+
+    for (Bytes each : List.of(encoded, wrapped)) {
+      JsonNode head = WireDecoder.head(Shapes.of("KVS.Apply.request"), each);
+
+      assertThat(head.properties())
+          .extracting(Map.Entry::getKey)
+          .containsExactlyInAnyOrder("DirEnt", "Token", "Op");
+      assertThat(head.path("DirEnt").toString()).isEqualTo("{\"Session\":\"s\"}");
     }
   }
 }

@@ -12,12 +12,12 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.state.acl.AclId;
 
 /// The parsing and formatting that the endpoints of access control share.
@@ -77,24 +77,18 @@ final class AclRequests {
     return ApiRequest.badRequest("Bad request: " + message);
   }
 
-  /// @param failure the beginning of the error about a malformed id
-  static AclId id(String text, String failure) {
-    return AclId.parse(text)
-        .orElseThrow(() -> new ApiException(ErrorKind.REFUSED, failure + ": " + AclId.MALFORMED));
-  }
-
   /// The id at the end of the path.
   ///
   /// @param kind such as `policy`
   static AclId pathId(ApiRequest request, String kind) {
-    return id(required(request, kind + " ID"), "failed acl " + kind + " lookup");
+    return AclJson.parseId(required(request, kind + " ID"), "failed acl " + kind + " lookup");
   }
 
   /// The id in a parameter that selects from a list of this kind.
   static Optional<AclId> parameterId(ApiRequest request, String kind, Parameter parameter) {
     return Optional.of(request.query().first(parameter))
         .filter(given -> !given.isEmpty())
-        .map(given -> id(given, "failed acl " + kind + " lookup by " + parameter));
+        .map(given -> AclJson.parseId(given, "failed acl " + kind + " lookup by " + parameter));
   }
 
   /// The rest of the path, which must not be empty.

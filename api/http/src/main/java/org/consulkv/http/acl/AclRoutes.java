@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
@@ -22,19 +20,17 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.security.acl.AclJson;
+import org.consulkv.server.security.acl.BootstrapReset;
 import org.consulkv.server.security.acl.PermissionCheck;
 import org.consulkv.server.security.acl.RuleParser;
 import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
-import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.server.security.replication.ReplicationStatus;
 
 /// `/v1/acl`: all endpoints of access control.
 ///
 /// @param dataDir of the agent, if it has one
-/// @param mayBlock reads and deletes files
-public record AclRoutes(
-    ReadHandler reading, AgentPolicy agent, Optional<Path> dataDir, Executor mayBlock) {
+public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> dataDir) {
   /// Endpoints of tokens with rules of their own, which Consul 1.11 removed.
   private static final String[][] REMOVED = {
     {"/v1/acl/clone/", "PUT"},
@@ -102,17 +98,9 @@ public record AclRoutes(
         request.rawBody().length == 0
             ? ""
             : AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
-    var reset = new BootstrapReset(dataDir);
-
-    request.follow(
-        CompletableFuture.supplyAsync(reset::index, mayBlock),
-        index ->
-            request.run(
-                new TokenWrites.Bootstrap(request.capabilities().bootstrap(), index, secret),
-                token ->
-                    request.follow(
-                        CompletableFuture.runAsync(reset::clear, mayBlock),
-                        _ -> request.json(json -> AclJson.BOOTSTRAP_TOKEN.write(json, token)))));
+    request.respond(
+        new BootstrapReset(request.capabilities().bootstrap(), dataDir, secret),
+        AclJson.BOOTSTRAP_TOKEN);
   }
 
   private static void authorize(ApiRequest request) {

@@ -89,10 +89,10 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
     String path = request.restText();
     NewToken token = token(request);
     if (path.endsWith(CLONE)) {
-      AclId accessor = AclRequests.id(path.substring(0, path.length() - CLONE.length()), LOOKUP);
+      AclId accessor = AclJson.parseId(path.substring(0, path.length() - CLONE.length()), LOOKUP);
       request.respond(new TokenWrites.Clone(accessor, token.description()), AclJson.TOKEN);
     } else {
-      request.respond(new TokenWrites.Update(AclRequests.id(path, LOOKUP), token), AclJson.TOKEN);
+      request.respond(new TokenWrites.Update(AclJson.parseId(path, LOOKUP), token), AclJson.TOKEN);
     }
   }
 

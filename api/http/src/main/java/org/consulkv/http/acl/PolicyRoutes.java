@@ -25,14 +25,10 @@ import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.PolicyOperations;
 import org.consulkv.server.security.acl.RoleOperations;
 import org.consulkv.server.security.acl.RoleView;
-import org.consulkv.server.security.acl.RuleParser;
 import org.consulkv.state.acl.Policy;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// `/v1/acl/policy`, `/v1/acl/policies`, `/v1/acl/role` and `/v1/acl/roles`.
 record PolicyRoutes(ReadHandler reading) {
-  private static final Logger LOG = LoggerFactory.getLogger(PolicyRoutes.class);
   private static final Response.HeaderName WARNING = Response.HeaderName.of("X-Consul-Warning");
   private static final Entry<Policy> POLICY =
       new Entry<>(AclJson.POLICY, "Requested policy does not exist: " + AclResolver.NOT_FOUND);
@@ -116,11 +112,7 @@ record PolicyRoutes(ReadHandler reading) {
   /// Rules without effect are accepted, so they are reported in headers and in the log.
   private static void answerWrite(ApiRequest request, Policy policy) {
     Response reply = request.reply(200);
-    for (String warning : RuleParser.warnings(policy.rules())) {
-      LOG.atWarn()
-          .addKeyValue("policy", policy.name())
-          .addKeyValue("warning", warning)
-          .log("part of an ACL policy has no effect");
+    for (String warning : PolicyOperations.logWarnings(policy)) {
       reply.header(WARNING, warning.replaceAll("[^ -~]", "?"));
     }
     request.json(reply, json -> AclJson.POLICY.write(json, policy));

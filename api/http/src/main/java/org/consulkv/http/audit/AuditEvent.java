@@ -49,7 +49,7 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
     ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
-            .put("operation", call.operation())
+            .put("operation", sanitized(call.operation()))
             .put("endpoint", call.method());
     putPeer(request, call.peer());
     return request;

@@ -2,6 +2,7 @@ package org.consulkv.http.audit;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -9,6 +10,7 @@ import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,38 @@ public record AuditedCalls(AuditLog log, Authenticator access) implements CallAu
         });
   }
 
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> recordRead(
+      CallAudit.Call request, Function<AuditTrail, CompletableFuture<T>> action) {
+    if (log.includesReads()) {
+      return record(request, action);
+    }
+    Instant arrived = log.now();
+    var trail = new Trail();
+    // A token that is revoked during a blocking query can no longer be looked up.
+    return access
+        .accessorOf(request.token())
+        .thenCompose(accessor ->
+            action
+                .apply(trail)
+                .whenComplete((_, failure) -> {
+                  if (trail.isDenied(failure)) {
+                    var event =
+                        new AuditEvent(
+                            log.nextId(),
+                            AuditEvent.CALL,
+                            arrived,
+                            accessor,
+                            AuditEvent.requestOf(request));
+                    List<String> resources =
+                        trail.resources.isEmpty() ? request.resources().get() : trail.resources;
+                    var _ =
+                        log.append(
+                            event.complete(log.now(), 0, trail.outcome(failure), resources), true);
+                  }
+                }));
+  }
+
   /// Threading: thread-safe.
   private static final class Trail implements AuditTrail {
     private volatile List<String> resources = List.of();
@@ -59,13 +93,26 @@ public record AuditedCalls(AuditLog log, Authenticator access) implements CallAu
       denied = true;
     }
 
+    @Override
+    public void retried() {
+      denied = false;
+    }
+
     /// An unknown token, and a denial by the leader, do not pass the trail.
+    boolean isDenied(@Nullable Throwable failure) {
+      Throwable cause = failure == null ? null : AsyncErrors.cause(failure);
+      Throwable reason = cause instanceof RpcException ? cause.getCause() : cause;
+      return denied || (reason != null && PermissionDeniedException.isDenial(reason));
+    }
+
     String outcome(@Nullable Throwable failure) {
-      if (denied
-          || (failure != null && PermissionDeniedException.isDenial(AsyncErrors.cause(failure)))) {
+      if (isDenied(failure)) {
         return "denied";
       }
-      return failure == null ? "success" : "error";
+      if (failure == null) {
+        return "success";
+      }
+      return AsyncErrors.cause(failure) instanceof CancellationException ? "cancelled" : "error";
     }
   }
 }

@@ -21,14 +21,13 @@ import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.metrics.ServiceCounters;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogRead;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.catalog.GatewayJson;
 import org.consulkv.server.discovery.catalog.InstanceJson;
-import org.consulkv.server.engine.gateway.Envelope;
-import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
@@ -192,18 +191,8 @@ public final class CatalogRoutes {
     }
     reading.answer(request, reading.cached(request, options, read), read, INSTANCES);
     if (!connect) {
-      Envelope own = Envelope.of(request.caller(), request.exchange().loop());
-      // The answer itself reports a failure.
-      var _ =
-          request
-              .api()
-              .gateway()
-              .read(own, new CatalogReads.Exists(name), QueryOptions.STALE)
-              .thenAccept(exists -> {
-                if (!exists.value()) {
-                  counters.countNotFound(name);
-                }
-              });
+      counters.countIfMissing(
+          name, request.api().gateway(), request.caller(), request.exchange().loop());
     }
   }
 

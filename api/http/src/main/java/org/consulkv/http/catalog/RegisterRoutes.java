@@ -10,7 +10,10 @@ import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.Maintenance;
+import org.consulkv.server.discovery.catalog.RegisterBody;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.catalog.CatalogCommand;
 
@@ -78,11 +81,12 @@ public final class RegisterRoutes {
   }
 
   private void register(ApiRequest request) {
-    write(request, bytes -> RegisterBody.register(bytes, datacenter));
+    write(
+        request, bytes -> RegisterBody.register(JsonObject.of(JsonReader.read(bytes)), datacenter));
   }
 
   private void deregister(ApiRequest request) {
-    write(request, RegisterBody::deregister);
+    write(request, bytes -> RegisterBody.deregister(JsonObject.of(JsonReader.read(bytes))));
   }
 
   private <C extends CatalogCommand> void write(

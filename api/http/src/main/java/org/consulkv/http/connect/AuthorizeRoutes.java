@@ -7,7 +7,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.consulkv.base.text.Quoting;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.ApiRequest;
@@ -25,6 +24,7 @@ import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.mesh.intention.ConnectionDecision;
+import org.consulkv.server.mesh.intention.IntentionBody;
 import org.consulkv.server.mesh.intention.IntentionReads;
 
 /// The two endpoints that decide whether one service may connect to another.
@@ -70,8 +70,7 @@ public final class AuthorizeRoutes {
   private void check(ApiRequest request) {
     String source = ConnectRequests.source(request);
     String destination = ConnectRequests.destination(request);
-    String type = request.query().value(Parameter.SOURCE_TYPE).orElse("consul");
-    ConnectRequests.require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
+    IntentionBody.requireSourceType(request.query().value(Parameter.SOURCE_TYPE).orElse("consul"));
     var check = new IntentionReads.Check(source, destination, byDefault(request));
     reading.read(
         request,

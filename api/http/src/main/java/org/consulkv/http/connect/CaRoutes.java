@@ -66,17 +66,9 @@ public final class CaRoutes {
 
   /// Runs the step when the authority exists. The leader creates a missing one.
   void whenCreated(ApiRequest request, Runnable step) {
-    reading.read(
-        request,
-        ReadOptions.STALE,
-        new CaOperations.Stored(),
-        (stored, _) -> {
-          if (stored.isPresent()) {
-            step.run();
-          } else {
-            request.run(new CaOperations.GetOrCreate(authority.get()), _ -> step.run());
-          }
-        });
+    request.follow(
+        CaOperations.whenCreated(request.api().gateway(), request.envelope(), authority.get()),
+        _ -> step.run());
   }
 
   private void configuration(ApiRequest request) {

@@ -1,6 +1,5 @@
 package org.consulkv.http.connect;
 
-import org.consulkv.base.text.Quoting;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
@@ -18,7 +17,7 @@ final class ConnectRequests {
 
   /// @throws ApiException if `connect.enabled` is false
   static void requireEnabled(ApiRequest request) {
-    require(request.api().config().connect().enabled(), ServiceIdentities.DISABLED);
+    ServiceIdentities.requireEnabled(request.api().config().connect());
   }
 
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.
@@ -31,30 +30,17 @@ final class ConnectRequests {
   }
 
   static String source(ApiRequest request) {
-    return service("source", "Source", parameter(request, Parameter.SOURCE));
+    return IntentionBody.service("source", "Source", parameter(request, Parameter.SOURCE));
   }
 
   static String destination(ApiRequest request) {
-    return service("destination", "Destination", parameter(request, Parameter.DESTINATION));
+    return IntentionBody.service(
+        "destination", "Destination", parameter(request, Parameter.DESTINATION));
   }
 
   static String parameter(ApiRequest request, Parameter name) {
     require(request.query().has(name), "required query parameter '" + name + "' not set");
     return request.query().first(name);
-  }
-
-  /// Returns the name in `name` or `default/name`.
-  ///
-  /// @param side the prefix of field names in errors
-  static String service(String parameter, String side, String value) {
-    int slash = value.indexOf('/');
-    require(
-        slash == value.lastIndexOf('/'),
-        parameter + " " + Quoting.go(value) + " is invalid: input can contain at most one '/'");
-    IntentionBody.requireDefault(side + "NS", value.substring(0, Math.max(slash, 0)));
-    String name = value.substring(slash + 1);
-    require(!name.isEmpty(), "1 error occurred:\n\t* " + side + "Name is missing\n\n");
-    return name;
   }
 
   /// As in Consul, invalid requests to these endpoints have status 500.

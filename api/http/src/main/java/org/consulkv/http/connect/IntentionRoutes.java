@@ -29,7 +29,7 @@ import org.consulkv.server.mesh.intention.IntentionWrites;
 
 /// `/v1/connect/intentions`, except `check`.
 public final class IntentionRoutes {
-  public static final int MAX_MATCH_NAMES = 128;
+
   public static final ResponseFormat<List<Intention>> LIST =
       ResponseFormat.list(IntentionJson.INTENTION::write);
   private static final ResponseFormat<Map<String, List<Intention>>> MATCHES =
@@ -111,11 +111,11 @@ public final class IntentionRoutes {
   private static Map<String, String> matchedServices(ApiRequest request) {
     Map<String, String> services = new LinkedHashMap<>();
     for (String name : request.query().all(Parameter.NAME_SERVICES)) {
-      services.put(name, ConnectRequests.service("name", "", name));
+      services.put(name, IntentionBody.service("name", "", name));
     }
     require(
-        services.size() <= MAX_MATCH_NAMES,
-        "query parameter 'name' has more than " + MAX_MATCH_NAMES + " values");
+        services.size() <= IntentionReads.MAX_MATCH_NAMES,
+        "query parameter 'name' has more than " + IntentionReads.MAX_MATCH_NAMES + " values");
     return services;
   }
 

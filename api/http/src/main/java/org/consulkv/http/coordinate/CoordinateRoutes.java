@@ -15,16 +15,10 @@ import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.coordinate.CoordinateJson;
 import org.consulkv.server.discovery.coordinate.CoordinateOperations;
 import org.consulkv.server.format.json.JsonMapping;
-import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// `/v1/coordinate`.
 public final class CoordinateRoutes {
-  public static final JsonMapping<DatacenterCoordinates> DATACENTER =
-      JsonMapping.of(DatacenterCoordinates.class)
-          .field("Datacenter")
-          .computed("AreaID", JsonTypes.TEXT, _ -> "wan")
-          .field("Coordinates", "servers", CoordinateJson.NODE.list());
 
   /// @param datacenter the datacenter that the request names; may be empty
   private record UpdateBody(String datacenter, NodeCoordinate coordinate) {}
@@ -91,7 +85,8 @@ public final class CoordinateRoutes {
 
   private void datacenters(ApiRequest request) {
     request.follow(
-        datacenters.get(), all -> request.json(json -> DATACENTER.list().write(json, all)));
+        datacenters.get(),
+        all -> request.json(json -> DatacenterCoordinates.JSON.list().write(json, all)));
   }
 
   private void update(ApiRequest request) {

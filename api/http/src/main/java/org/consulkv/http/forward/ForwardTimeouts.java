@@ -3,8 +3,8 @@ package org.consulkv.http.forward;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.http.read.ReadOptions;
-import org.consulkv.http.read.WaitTimes;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.ApiException;
 
 /// How long to wait for the response of another agent.

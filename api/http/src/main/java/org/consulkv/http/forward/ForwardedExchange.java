@@ -19,6 +19,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;

@@ -25,6 +25,8 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.node.router.LengthPrefixed;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;

@@ -16,6 +16,8 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.node.router.LengthPrefixed;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;

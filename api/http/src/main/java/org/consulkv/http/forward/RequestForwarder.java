@@ -18,6 +18,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.node.cache.CacheLimits;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;

@@ -18,6 +18,8 @@ import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.node.router.LengthPrefixed;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.server.engine.error.ApiException;

@@ -16,13 +16,14 @@ import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.agent.AgentJson;
 import org.consulkv.http.agent.ServiceJson;
 import org.consulkv.http.connect.LeafRoutes;
-import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.operator.LoadRoutes;
 import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Schema;
+import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
+import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.operator.LoadOperations;
@@ -110,7 +111,7 @@ final class ApiObjects {
       case GATEWAY_SERVICE -> mapped(GatewayJson.SERVICE);
       case COORDINATE -> mapped(CoordinateJson.COORDINATE);
       case NODE_COORDINATE -> mapped(CoordinateJson.NODE);
-      case DATACENTER_COORDINATES -> mapped(CoordinateRoutes.DATACENTER);
+      case DATACENTER_COORDINATES -> mapped(DatacenterCoordinates.JSON);
 
       // Prepared queries
       case PREPARED_QUERY -> mapped(QueryJson.QUERY);
@@ -151,7 +152,7 @@ final class ApiObjects {
       case PREFIX_USAGE -> mapped(PrefixUsage.Report.JSON);
       case TOKEN_LIMIT -> mapped(LoadOperations.Limit.JSON);
       case TOKEN_RATE -> mapped(LoadRoutes.NewLimit.JSON);
-      case KEYRING -> mapped(KeyringRoutes.REPORT);
+      case KEYRING -> mapped(KeyringReport.JSON);
       case GOSSIP_KEY -> mapped(KeyringRoutes.KEY);
 
       // Service mesh and events

@@ -15,6 +15,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Consistency;

@@ -1,6 +1,9 @@
 package org.consulkv.http.txn;
 
+import java.time.Duration;
 import java.util.function.BiConsumer;
+import org.consulkv.http.kv.BindingReader;
+import org.consulkv.http.kv.KvParameters;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
@@ -12,8 +15,13 @@ import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonObject;
+import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.keyvalue.txn.TxnBody;
+import org.consulkv.server.keyvalue.txn.TxnJson;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
 import org.consulkv.server.keyvalue.txn.TxnResult;
+import org.consulkv.state.kv.Binding;
 import org.consulkv.state.txn.TxnCommand;
 
 /// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of
@@ -59,8 +67,10 @@ public final class TxnRoutes {
     TxnCommand transaction;
     try {
       transaction =
-          new TxnBody(request, datacenter, maxValueBytes, maxOperations)
-              .read(body, request.query().has(Parameter.DETAILS));
+          new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations)
+              .read(
+                  JsonReader.read(body, TxnBody.maxValues(body.length)),
+                  request.query().has(Parameter.DETAILS));
     } catch (JsonDecodeException e) {
       throw ApiRequest.badRequest("Failed to parse body: " + e.getMessage());
     }
@@ -90,7 +100,7 @@ public final class TxnRoutes {
               result ->
                   request.json(
                       reply(request, result),
-                      TxnJson.expectedBytes(result),
+                      TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
                       json -> TxnJson.written(json, result)));
         });
   }
@@ -103,7 +113,7 @@ public final class TxnRoutes {
           readTime.record(System.nanoTime() - startNanos);
           request.json(
               reading.leaderHeaders(reply(request, result), answered).readOnly(),
-              TxnJson.expectedBytes(result),
+              TxnJson.expectedBytes(result, HttpLimits.WHOLE_ANSWER_BYTES),
               json -> TxnJson.read(json, result, NO_INDEX));
         };
 
@@ -116,5 +126,17 @@ public final class TxnRoutes {
 
   private static Response reply(ApiRequest request, TxnResult result) {
     return request.reply(result.isCommitted() ? 200 : 409);
+  }
+
+  private record Extensions(ApiRequest request) implements TxnBody.Extensions {
+    @Override
+    public Duration ttl(String text) {
+      return KvParameters.ttl("TTL", text);
+    }
+
+    @Override
+    public Binding binding(JsonObject fields) throws JsonDecodeException {
+      return BindingReader.fromJson(request, fields);
+    }
   }
 }

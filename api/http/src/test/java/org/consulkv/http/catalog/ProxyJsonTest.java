@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.consulkv.server.discovery.catalog.CatalogBody;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonDecodeException;

@@ -10,6 +10,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.time.VirtualTime;

@@ -17,6 +17,7 @@ import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.testkit.time.VirtualTime;

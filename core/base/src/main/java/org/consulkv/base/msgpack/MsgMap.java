@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class MsgMap {
   private final Map<String, @Nullable Object> entries;
 
-  MsgMap(Map<String, @Nullable Object> entries) {
+  public MsgMap(Map<String, @Nullable Object> entries) {
     this.entries = entries;
   }
 

@@ -76,6 +76,31 @@ public final class MsgReader {
     throw new MalformedException("expected a map");
   }
 
+  /// Reads the head of a map, and returns its number of entries. Returns -1 and reads nothing if
+  /// the next value is no map.
+  public long mapSize() throws MalformedException {
+    int type = type();
+    if ((type & 0xf0) == 0x80) {
+      return type & 0x0f;
+    }
+    if (type == 0xde || type == 0xdf) {
+      return number(type == 0xde ? 2 : 4);
+    }
+    at--;
+    return -1;
+  }
+
+  /// Skips a value without building it.
+  public void skip() throws MalformedException {
+    var scanner = new MsgScanner();
+    scanner.skip(at);
+    scanner.expect(1);
+    if (!scanner.scan(array, end) || scanner.position() > end) {
+      throw MalformedException.truncated();
+    }
+    at = (int) scanner.position();
+  }
+
   /// Reads bytes that are not MessagePack.
   ///
   /// @throws MalformedException if there are fewer bytes left

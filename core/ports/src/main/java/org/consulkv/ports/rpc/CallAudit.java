@@ -33,6 +33,10 @@ public final class CallAudit {
   public interface Recorder {
     <T extends @Nullable Object> CompletableFuture<T> record(
         Call call, Function<AuditTrail, CompletableFuture<T>> action);
+
+    /// As [#record] if reads are recorded. Otherwise it records only the outcome of a denied call.
+    <T extends @Nullable Object> CompletableFuture<T> recordRead(
+        Call call, Function<AuditTrail, CompletableFuture<T>> action);
   }
 
   /// Makes calls wait for [#connect], so that none is missed during the start of the agent.
@@ -50,6 +54,14 @@ public final class CallAudit {
       Call call, Function<AuditTrail, CompletableFuture<T>> action) {
     return enabled
         ? recorder.thenCompose(log -> log.record(call, action))
+        : action.apply(AuditTrail.NONE);
+  }
+
+  /// As [#run], for a client's call that changes nothing.
+  public <T extends @Nullable Object> CompletableFuture<T> runRead(
+      Call call, Function<AuditTrail, CompletableFuture<T>> action) {
+    return enabled
+        ? recorder.thenCompose(log -> log.recordRead(call, action))
         : action.apply(AuditTrail.NONE);
   }
 }

@@ -120,6 +120,11 @@ public final class RpcMethods {
         : SHORT_REQUEST_BYTES;
   }
 
+  /// The decorator of these methods, for those of another protocol on the same port.
+  public Decorator decorator() {
+    return decorator;
+  }
+
   public CallAudit audit() {
     return audit;
   }

@@ -1,6 +1,7 @@
 package org.consulkv.server.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,6 +173,9 @@ public final class JsonObject implements FieldSource {
     JsonNode node = value(name);
     if (node == null) {
       return Bytes.EMPTY;
+    }
+    if (node instanceof BinaryNode binary) {
+      return Bytes.owning(binary.binaryValue());
     }
     if (!node.isTextual()) {
       throw mismatch(node, name, "a string in base64");

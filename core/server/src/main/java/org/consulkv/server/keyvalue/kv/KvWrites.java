@@ -2,6 +2,8 @@ package org.consulkv.server.keyvalue.kv;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -31,6 +33,22 @@ public final class KvWrites {
   private static final Logger LOG = LoggerFactory.getLogger(KvWrites.class);
 
   private KvWrites() {}
+
+  /// @param maxBytes `limits.kv_max_value_size`
+  /// @throws ApiException if the value is longer
+  public static void requireSize(Key key, Bytes value, long maxBytes) {
+    if (value.length() > maxBytes) {
+      throw new ApiException(
+          ErrorKind.TOO_LARGE,
+          "Value for key "
+              + Quoting.go(key.text())
+              + " is too large ("
+              + value.length()
+              + " > "
+              + maxBytes
+              + " bytes)");
+    }
+  }
 
   /// Writes one key, or all with a prefix.
   public interface OfKey<R> extends Action<R> {

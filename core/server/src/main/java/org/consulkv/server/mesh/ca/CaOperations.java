@@ -7,6 +7,9 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
@@ -25,6 +28,19 @@ import org.consulkv.state.radix.WatchSet;
 /// and fail with the kind `NO_LEADER` if only the leader can do the work.
 public final class CaOperations {
   private CaOperations() {}
+
+  /// Completes when the authority exists, which the reads of it need. The leader creates a missing
+  /// one.
+  public static CompletableFuture<?> whenCreated(
+      Gateway gateway, Envelope envelope, ServiceAuthority authority) {
+    return gateway
+        .read(envelope, new Stored(), QueryOptions.STALE)
+        .thenCompose(stored ->
+            stored
+                .value()
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> gateway.execute(envelope, new GetOrCreate(authority))));
+  }
 
   /// The public part of the authority; empty if there is none yet.
   public record Stored() implements Read<Optional<ServiceCa>> {

@@ -94,6 +94,25 @@ public record IntentionBody(String id, String destination, Fields source) {
     return new IntentionBody(json.text("ID"), json.text("DestinationName"), source);
   }
 
+  /// Returns the name in `name` or `default/name`.
+  ///
+  /// @param side the prefix of field names in errors
+  public static String service(String parameter, String side, String value) {
+    int slash = value.indexOf('/');
+    require(
+        slash == value.lastIndexOf('/'),
+        parameter + " " + Quoting.go(value) + " is invalid: input can contain at most one '/'");
+    requireDefault(side + "NS", value.substring(0, Math.max(slash, 0)));
+    String name = value.substring(slash + 1);
+    require(!name.isEmpty(), "1 error occurred:\n\t* " + side + "Name is missing\n\n");
+    return name;
+  }
+
+  /// @throws ApiException if a check names another type of source than the only one
+  public static void requireSourceType(String type) {
+    require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
+  }
+
   /// @throws ApiException if a field names another namespace or partition than the only one
   public static void requireDefault(String field, String namespace) {
     require(

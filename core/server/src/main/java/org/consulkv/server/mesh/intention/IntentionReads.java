@@ -21,6 +21,9 @@ import org.consulkv.state.radix.WatchSet;
 
 /// The operations that read intentions.
 public final class IntentionReads {
+  /// The most names that a request may give for [Matching].
+  public static final int MAX_MATCH_NAMES = 128;
+
   public static final ResultFilter<List<Intention>> READABLE =
       ResultFilter.each((caller, each) -> each.toRead().isGrantedBy(caller), Resource.INTENTION);
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.server.format.json.FieldSource;
 import org.consulkv.server.format.json.JsonDecodeException;
@@ -208,6 +209,14 @@ public final class AclJson {
           .lenient();
 
   private AclJson() {}
+
+  /// Parses the id in a request.
+  ///
+  /// @param failure the beginning of the error about a malformed id
+  public static AclId parseId(String text, String failure) {
+    return AclId.parse(text)
+        .orElseThrow(() -> ApiException.refused(failure + ": " + AclId.MALFORMED));
+  }
 
   // A request has its own record, because it may lack the id and may link by name.
 

@@ -10,7 +10,6 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.state.Indexed;
@@ -81,12 +80,7 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
     return switch (outcome) {
       case AclOutcome.Stored stored -> stored.entry();
       case AclOutcome.AlreadyBootstrapped refused ->
-          throw new ApiException(
-              ErrorKind.FORBIDDEN,
-              Denial.PHRASE
-                  + ": ACL bootstrap no longer allowed (reset index: "
-                  + refused.resetIndex()
-                  + ")");
+          throw new AlreadyBootstrappedException(refused.resetIndex());
       case Outcome.Failed failed -> throw refused(failed.message());
       default -> throw new IllegalStateException("not an outcome of access control: " + outcome);
     };

@@ -12,10 +12,26 @@ import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.radix.WatchSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The operations on policies.
 public final class PolicyOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(PolicyOperations.class);
+
   private PolicyOperations() {}
+
+  /// Logs and returns the rules of a written policy that have no effect.
+  public static List<String> logWarnings(Policy policy) {
+    List<String> warnings = RuleParser.warnings(policy.rules());
+    for (String warning : warnings) {
+      LOG.atWarn()
+          .addKeyValue("policy", policy.name())
+          .addKeyValue("warning", warning)
+          .log("part of an ACL policy has no effect");
+    }
+    return warnings;
+  }
 
   private static String builtIn(AclId id) {
     return id.equals(Policy.GLOBAL_MANAGEMENT)

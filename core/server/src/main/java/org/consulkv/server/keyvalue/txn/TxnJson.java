@@ -1,32 +1,30 @@
-package org.consulkv.http.txn;
+package org.consulkv.server.keyvalue.txn;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvJson;
-import org.consulkv.server.keyvalue.txn.TxnResult;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.txn.TxnOutcome;
 
 /// Writes the outcomes of transactions as JSON.
-final class TxnJson {
+public final class TxnJson {
   private static final int RESULT_BYTES = 128;
 
   private TxnJson() {}
 
   /// Writes the outcome of a transaction with writes.
-  static void written(JsonGenerator json, TxnResult outcome) throws IOException {
+  public static void written(JsonGenerator json, TxnResult outcome) throws IOException {
     json.writeStartObject();
     outcome(json, outcome);
     json.writeEndObject();
   }
 
   /// Writes the outcome of a read-only transaction, for which Consul adds the fields of a query.
-  static void read(JsonGenerator json, TxnResult outcome, long index) throws IOException {
+  public static void read(JsonGenerator json, TxnResult outcome, long index) throws IOException {
     json.writeStartObject();
     outcome(json, outcome);
     json.writeNumberField("Index", index);
@@ -39,8 +37,8 @@ final class TxnJson {
   }
 
   /// Estimates the length of the body, so that a long one is not encoded on the event loop first.
-  /// It stops counting when the body has to be streamed anyway.
-  static long expectedBytes(TxnResult outcome) {
+  /// It stops counting above the limit.
+  public static long expectedBytes(TxnResult outcome, long limitBytes) {
     long[] bytes = {RESULT_BYTES};
     outcome.forEach(result -> {
       bytes[0] += RESULT_BYTES;
@@ -48,7 +46,7 @@ final class TxnJson {
         bytes[0] += entry.key().encoded().length() + entry.value().length() * 4L / 3;
         bytes[0] += KeyHealthJson.briefBytes(health);
       }
-      return bytes[0] <= HttpLimits.WHOLE_ANSWER_BYTES;
+      return bytes[0] <= limitBytes;
     });
     return bytes[0];
   }

@@ -1,4 +1,4 @@
-package org.consulkv.http.forward;
+package org.consulkv.node.router;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,12 +19,12 @@ public final class LengthPrefixed {
     return Bytes.owning(length).concat(message);
   }
 
-  static Bytes read(InputStream in) throws IOException {
+  public static Bytes read(InputStream in) throws IOException {
     return read(in, _ -> true);
   }
 
   /// @param hasRoom whether there is memory for a long message of this length
-  static Bytes read(InputStream in, IntPredicate hasRoom) throws IOException {
+  public static Bytes read(InputStream in, IntPredicate hasRoom) throws IOException {
     var data = new DataInputStream(in);
     int length = data.readInt();
     if (length < 0

@@ -1,4 +1,4 @@
-package org.consulkv.http.forward;
+package org.consulkv.node.router;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -29,13 +29,13 @@ public final class ReadYourWrites {
   }
 
   /// Index of the last log entry that was applied; 0 on a client agent.
-  long applied() {
+  public long applied() {
     return server.map(Server::appliedIndex).orElse(0L);
   }
 
   /// Completes when the entry was applied, or after the timeout. The writes of one entry share the
   /// future and its timer.
-  CompletableFuture<Boolean> reached(long index) {
+  public CompletableFuture<Boolean> reached(long index) {
     Wait known = latest;
     if (known.index() != index) {
       known = new Wait(index, startWaiting(index));

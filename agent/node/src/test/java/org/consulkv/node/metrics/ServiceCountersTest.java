@@ -1,12 +1,10 @@
-package org.consulkv.http.catalog;
+package org.consulkv.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.TelemetryConfig;
-import org.consulkv.node.metrics.AgentMetrics;
-import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package org.consulkv.consulrpc.route;
+package org.consulkv.consulrpc.method;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -19,7 +19,7 @@ import org.consulkv.state.catalog.Service;
 /// repeats once, which changes nothing in the catalog.
 ///
 /// Threading: thread-safe.
-public final class RegisteredProxies {
+final class RegisteredProxies {
   private static final long ENTRY_BYTES = 256;
 
   private final BoundedCache<Key, String> sent;
@@ -34,14 +34,14 @@ public final class RegisteredProxies {
     }
   }
 
-  public RegisteredProxies(LongSupplier limitBytes) {
+  RegisteredProxies(LongSupplier limitBytes) {
     sent = new BoundedCache<>(limitBytes);
   }
 
   /// Call it after the registration was accepted.
   ///
   /// @param json the settings as they were sent
-  public void remember(String node, String id, Proxy stored, String json) {
+  void remember(String node, String id, Proxy stored, String json) {
     long bytes = ENTRY_BYTES + json.length();
     if (sent.fits(bytes)) {
       sent.put(Key.of(node, id, stored), json, bytes);

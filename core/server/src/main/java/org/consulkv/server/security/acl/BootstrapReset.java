@@ -1,24 +1,56 @@
-package org.consulkv.http.acl;
+package org.consulkv.server.security.acl;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Permission;
 
-/// The file `acl-bootstrap-reset` in the data directory of the leader. An operator who has lost all
-/// management tokens writes into it the reset index that the refusal to bootstrap names; it counts
-/// once.
+/// Runs [TokenWrites.Bootstrap] with the file `acl-bootstrap-reset` in the data directory of the
+/// leader. An operator who has lost all management tokens writes into it the reset index that the
+/// refusal to bootstrap names; it counts once.
 ///
 /// @param dataDir empty for an agent that keeps nothing on disk
-record BootstrapReset(Optional<Path> dataDir) {
+public record BootstrapReset(
+    TokenWrites.BootstrapReservation reservation, Optional<Path> dataDir, String secret)
+    implements AclWrite.Global<TokenView> {
   private static final String FILE = "acl-bootstrap-reset";
 
+  @Override
+  public void validate() {
+    new TokenWrites.Bootstrap(reservation, 0, secret).validate();
+  }
+
+  @Override
+  public Permission permission(Context context) {
+    return Permission.NONE; // there is no token yet
+  }
+
+  @Override
+  public CompletableFuture<TokenView> run(Context context) {
+    return CompletableFuture.supplyAsync(this::index, Thread::startVirtualThread)
+        .thenCompose(index -> new TokenWrites.Bootstrap(reservation, index, secret).run(context))
+        .thenApplyAsync(
+            token -> {
+              clear();
+              return token;
+            },
+            Thread::startVirtualThread);
+  }
+
+  @Override
+  public String toString() {
+    return "BootstrapReset[]";
+  }
+
   /// The index in the file; 0 if there is no file. Reads a file, so it blocks.
-  long index() {
+  private long index() {
     if (dataDir.isEmpty()) {
       return 0;
     }
@@ -35,7 +67,7 @@ record BootstrapReset(Optional<Path> dataDir) {
   }
 
   /// Deletes the file. Blocks.
-  void clear() {
+  private void clear() {
     if (dataDir.isEmpty()) {
       return;
     }

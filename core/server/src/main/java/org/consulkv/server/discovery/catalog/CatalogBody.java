@@ -1,6 +1,5 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.discovery.catalog;
 
-import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.FieldSource;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;

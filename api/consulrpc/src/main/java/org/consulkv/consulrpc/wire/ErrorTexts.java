@@ -1,10 +1,16 @@
-package org.consulkv.consulrpc.api;
+package org.consulkv.consulrpc.wire;
 
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.security.acl.AlreadyBootstrappedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,14 +56,43 @@ public final class ErrorTexts {
 
   /// The text for the header of a reply; never empty.
   public static String of(Throwable failure) {
-    Throwable cause = AsyncErrors.cause(failure);
-    if (!(cause instanceof RpcException known)) {
-      LOG.error("call of a Consul agent failed with an unexpected error", cause);
-      return "internal error, see the log of the server";
-    }
+    RpcException known = toRpc(failure);
     return switch (known.reason()) {
       case NO_LEADER, UNREACHABLE -> NO_LEADER;
       case REFUSED, LOST -> defused(known.getMessage());
+    };
+  }
+
+  /// Converts a failure to the form that the server port passes on. Only one that has changed
+  /// nothing gets a reason that makes an agent repeat its call.
+  public static RpcException toRpc(Throwable failure) {
+    return switch (AsyncErrors.cause(failure)) {
+      case RpcException known -> known;
+      case AlreadyBootstrappedException error ->
+          new RpcException(Reason.REFUSED, error.reason(), error);
+      case ApiException error when error.kind() == ErrorKind.NO_LEADER ->
+          new RpcException(Reason.NO_LEADER, NO_LEADER, error);
+      case ApiException error when error.kind() == ErrorKind.TOO_MANY_REQUESTS ->
+          new RpcException(Reason.REFUSED, "RPC rate limit exceeded: " + error.getMessage(), error);
+      case ApiException error ->
+          new RpcException(Reason.REFUSED, String.valueOf(error.getMessage()), error);
+      case LogException log -> toRpc(LogErrors.translate(log));
+      case Throwable bug -> {
+        LOG.error("call of a Consul agent failed with an unexpected error", bug);
+        yield new RpcException(Reason.REFUSED, "internal error, see the log of the server", bug);
+      }
+    };
+  }
+
+  /// The kind of a result of [#toRpc].
+  public static ErrorKind kind(RpcException error) {
+    return switch (error.reason()) {
+      case NO_LEADER, UNREACHABLE -> ErrorKind.NO_LEADER;
+      case LOST -> ErrorKind.UNKNOWN_OUTCOME;
+      case REFUSED ->
+          error.getCause() instanceof ApiException cause && cause.kind() != ErrorKind.NO_LEADER
+              ? cause.kind()
+              : ErrorKind.REFUSED;
     };
   }
 

@@ -1,19 +1,23 @@
-package org.consulkv.http.catalog;
+package org.consulkv.node.metrics;
 
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.consulkv.node.metrics.CounterMetric;
-import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.server.discovery.catalog.CatalogReads;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.permission.Caller;
 
 /// Counts catalog requests by service and tags, with the names of Consul's metrics. Above a limit,
 /// new services are counted together, without labels; so are those with very long names or tags.
 ///
 /// Threading: thread-safe.
-final class ServiceCounters {
+public final class ServiceCounters {
   static final int MAX_COUNTERS = 2_000;
   private static final int MAX_LABEL_LENGTH = 256;
 
@@ -23,17 +27,31 @@ final class ServiceCounters {
   private final Map<String, Counter> missing = new ConcurrentHashMap<>();
   private final AtomicInteger counters = new AtomicInteger();
 
-  ServiceCounters(Metrics metrics) {
+  public ServiceCounters(Metrics metrics) {
     this.metrics = metrics;
   }
 
-  void count(String service, List<String> tags) {
+  public void count(String service, List<String> tags) {
     Counter known = byService.get(service);
     (known == null ? add(byService, service, CounterMetric.CATALOG_SERVICE_QUERY, service) : known)
         .add(1);
     if (!tags.isEmpty()) {
       withTags(service, tags).add(1);
     }
+  }
+
+  /// Counts a request that was passed to the gateway, if its service does not exist.
+  public void countIfMissing(String service, Gateway gateway, Caller caller, Executor executor) {
+    // The answer to the request reports a failure.
+    var _ =
+        gateway
+            .read(
+                Envelope.of(caller, executor), new CatalogReads.Exists(service), QueryOptions.STALE)
+            .thenAccept(exists -> {
+              if (!exists.value()) {
+                countNotFound(service);
+              }
+            });
   }
 
   void countNotFound(String service) {

@@ -1,13 +1,11 @@
-package org.consulkv.http.catalog;
+package org.consulkv.server.discovery.catalog;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
-import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
@@ -15,11 +13,11 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 
-/// The bodies of `PUT /v1/catalog/register` and `deregister`. As in Consul, the field `Token` is
-/// accepted but does not authorize the request.
+/// The bodies of registrations and deregistrations. As in Consul, the field `Token` is accepted but
+/// does not authorize the request.
 ///
 /// @param datacenter the datacenter that the request names; may be empty
-record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
+public record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
   private static final JsonMapping<Node> NODE =
       CatalogJson.FLAT_NODE.accepts(
           "Service", "Check", "Checks", "SkipNodeUpdate", "Token", "PeerName");
@@ -32,8 +30,8 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
           .accepts("Datacenter", "Address", "Token", "PeerName");
 
   /// @param here the datacenter to use if the body has none
-  static RegisterBody<Register> register(byte[] body, String here) throws JsonDecodeException {
-    JsonObject fields = JsonObject.of(JsonReader.read(body));
+  public static RegisterBody<Register> register(JsonObject fields, String here)
+      throws JsonDecodeException {
     Node node = CatalogBody.in(here, NODE.read(fields));
     boolean skip = fields.flag("SkipNodeUpdate");
     JsonObject service = fields.object("Service");
@@ -51,8 +49,7 @@ record RegisterBody<C extends CatalogCommand>(String datacenter, C command) {
         fields.text("Datacenter"), new Register(node, skip, registered, checks));
   }
 
-  static RegisterBody<Deregister> deregister(byte[] body) throws JsonDecodeException {
-    JsonObject fields = JsonObject.of(JsonReader.read(body));
+  public static RegisterBody<Deregister> deregister(JsonObject fields) throws JsonDecodeException {
     Deregister command = DEREGISTER.read(fields);
     return new RegisterBody<>(fields.text("Datacenter"), command);
   }

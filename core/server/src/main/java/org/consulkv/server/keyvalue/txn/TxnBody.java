@@ -1,4 +1,4 @@
-package org.consulkv.http.txn;
+package org.consulkv.server.keyvalue.txn;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -11,16 +11,14 @@ import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.catalog.CatalogBody;
-import org.consulkv.http.kv.BindingReader;
-import org.consulkv.http.kv.KvParameters;
-import org.consulkv.http.route.ApiRequest;
+import org.consulkv.server.discovery.catalog.CatalogBody;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -32,32 +30,42 @@ import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the operations in the body of `PUT /v1/txn`.
+/// Reads the operations of a transaction.
 ///
 /// Threading: confined to the thread of its request.
-final class TxnBody {
+public final class TxnBody {
   private static final List<String> KINDS = List.of("KV", "Node", "Service", "Check");
   private static final List<String> KV_FIELDS =
       List.of("Verb", "Key", "Value", "Flags", "Index", "Session", "TTL", "Binding");
   private static final List<String> BRANCHES = List.of("If", "Then", "Else");
 
-  private final ApiRequest request;
+  private final Extensions extensions;
   private final String datacenter;
   private final long maxValueBytes;
   private final int maxOperations;
   private int bindings;
 
-  TxnBody(ApiRequest request, String datacenter, long maxValueBytes, int maxOperations) {
+  /// Reads the fields of keys that Consul does not have.
+  public interface Extensions {
+    Duration ttl(String text);
+
+    Binding binding(JsonObject fields) throws JsonDecodeException;
+  }
+
+  public TxnBody(Extensions extensions, String datacenter, long maxValueBytes, int maxOperations) {
     this.maxOperations = maxOperations;
-    this.request = request;
+    this.extensions = extensions;
     this.datacenter = datacenter;
     this.maxValueBytes = maxValueBytes;
   }
 
+  /// The number of JSON values in a body of this length. It grows with `limits.txn_max_req_len`.
+  public static int maxValues(int bodyBytes) {
+    return Math.max(JsonReader.MAX_VALUES, bodyBytes / 8);
+  }
+
   /// @param details whether results include TTLs and fencing numbers
-  TxnCommand read(byte[] body, boolean details) throws JsonDecodeException {
-    // The number of values grows with `limits.txn_max_req_len`.
-    JsonNode root = JsonReader.read(body, Math.max(JsonReader.MAX_VALUES, body.length / 8));
+  public TxnCommand read(JsonNode root, boolean details) throws JsonDecodeException {
     if (root.isObject()) {
       JsonObject fields = JsonObject.of(root);
       if (BRANCHES.stream().anyMatch(fields::mentions)) {
@@ -74,7 +82,7 @@ final class TxnBody {
     for (Map.Entry<String, JsonNode> branch : branches.properties()) {
       for (JsonNode operation : branch.getValue()) {
         if (operation.isNull()) {
-          throw ApiRequest.badRequest("Invalid " + branch.getKey() + ": an operation is null");
+          throw badRequest("Invalid " + branch.getKey() + ": an operation is null");
         }
       }
     }
@@ -83,7 +91,7 @@ final class TxnBody {
   private TxnCommand conditional(JsonObject fields, boolean details) throws JsonDecodeException {
     List<TxnOp> all = new ArrayList<>(branch(fields, "If"));
     if (!all.stream().allMatch(op -> op instanceof TxnOp.KvOp kv && kv.verb().isCheck())) {
-      throw ApiRequest.badRequest(
+      throw badRequest(
           "Invalid If: a condition must have a key and the verb check-index, check-session,"
               + " check-not-exists or check-lock");
     }
@@ -104,7 +112,7 @@ final class TxnBody {
     for (JsonObject element : fields.objects(name)) {
       TxnOp operation = operation(element);
       if (operation == null || operation instanceof TxnOp.UnknownVerb) {
-        throw ApiRequest.badRequest(
+        throw badRequest(
             "Invalid "
                 + name
                 + ": operation "
@@ -158,24 +166,14 @@ final class TxnBody {
     String word = fields.text("Verb");
     Key key = Key.of(fields.text("Key"));
     Bytes value = fields.bytes("Value");
-    if (value.length() > maxValueBytes) {
-      throw new ApiException(
-          ErrorKind.TOO_LARGE,
-          "Value for key "
-              + Quoting.go(key.text())
-              + " is too large ("
-              + value.length()
-              + " > "
-              + maxValueBytes
-              + " bytes)");
-    }
+    KvWrites.requireSize(key, value, maxValueBytes);
     long flags = fields.unsigned("Flags");
     long index = fields.unsigned("Index");
     String session = fields.text("Session");
     Optional<KvVerb> verb = KvVerb.parse(word);
-    Duration ttl = fields.has("TTL") ? KvParameters.ttl("TTL", fields.text("TTL")) : Duration.ZERO;
+    Duration ttl = fields.has("TTL") ? extensions.ttl(fields.text("TTL")) : Duration.ZERO;
     if (!ttl.isZero() && verb.filter(KvVerb::takesTtl).isEmpty()) {
-      throw ApiRequest.badRequest(
+      throw badRequest(
           "Invalid TTL: not supported by the verb "
               + Quoting.go(word)
               + "; use "
@@ -183,15 +181,14 @@ final class TxnBody {
     }
     JsonObject checks = fields.object("Binding");
     if (checks != null && verb.filter(KvVerb::takesBinding).isEmpty()) {
-      throw ApiRequest.badRequest(
+      throw badRequest(
           "Invalid Binding: not supported by the verb "
               + Quoting.go(word)
               + "; use "
               + Choices.list(verbs(KvVerb::takesBinding)));
     }
     if (checks == null && verb.equals(Optional.of(KvVerb.BIND))) {
-      throw ApiRequest.badRequest(
-          "Missing Binding: the verb bind needs one; {} removes all checks");
+      throw badRequest("Missing Binding: the verb bind needs one; {} removes all checks");
     }
     // The number of operations is checked later, but a binding compiles patterns when it is read.
     if (checks != null && ++bindings > maxOperations) {
@@ -199,7 +196,7 @@ final class TxnBody {
           ErrorKind.TOO_LARGE,
           "Transaction contains too many operations (more than " + maxOperations + ")");
     }
-    Binding binding = checks == null ? null : BindingReader.fromJson(request, checks);
+    Binding binding = checks == null ? null : extensions.binding(checks);
     // A missing key is reported before an unknown verb.
     return verb.isPresent() || key.encoded().isEmpty()
         ? new TxnOp.KvOp(verb.orElse(KvVerb.GET), key, value, flags, index, session, ttl, binding)
@@ -245,5 +242,9 @@ final class TxnBody {
     return verb.isPresent()
         ? new TxnOp.CheckOp(verb.get(), check)
         : new TxnOp.UnknownVerb("Check", word);
+  }
+
+  private static ApiException badRequest(String message) {
+    return new ApiException(ErrorKind.BAD_REQUEST, message);
   }
 }

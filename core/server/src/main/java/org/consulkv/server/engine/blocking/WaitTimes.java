@@ -1,4 +1,4 @@
-package org.consulkv.http.read;
+package org.consulkv.server.engine.blocking;
 
 import java.time.Duration;
 import org.consulkv.base.time.Durations;

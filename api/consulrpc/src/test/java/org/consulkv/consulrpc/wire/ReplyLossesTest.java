@@ -1,0 +1,81 @@
+package org.consulkv.consulrpc.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.consulkv.base.binary.Bytes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplyLossesTest {
+  private static JsonBody json(String text) {
+    return new JsonBody(Bytes.utf8(text.replace('\'', '"')));
+  }
+
+  private static Bytes encode(String shape, String text) {
+    return json(text).encoded(Shapes.of(shape));
+  }
+
+  private static String permissions(String action, String header) {
+    return "[{'Action':'%s','HTTP':{'PathPrefix':'/a','Header':[%s]}},{'Action':'allow','HTTP':{'PathExact':'/b'}}]"
+        .formatted(action, header);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          allow | {'Name':'r','Contains':'a'} | deny | {'Name':'r','Present':true}
+          deny  | {'Name':'r','Exact':'a','IgnoreCase':true} | deny | {'Name':'r','Present':true}
+          allow | {'Name':'r','Exact':'a','IgnoreCase':true,'Invert':true} | deny | ``
+          deny  | {'Name':'r','Contains':'a','Invert':true},{'Name':'s','Exact':'b'} | deny | {'Name':'s','Exact':'b'}
+          allow | {'Name':'r','Exact':'a','IgnoreCase':false} | allow | {'Name':'r','Exact':'a'}
+          """)
+  void deniesEveryRequestThatADroppedConditionCouldMatch(
+      String action, String header, String sentAction, String sentHeader) {
+    String intention = "{'SourceName':'web','Permissions':" + permissions(action, header) + "}";
+    JsonNode expected = json(permissions(sentAction, sentHeader)).tree();
+
+    JsonNode sent = WireDecoder.decode(Shapes.of("Intention"), encode("Intention", intention));
+
+    assertThat(sent.path("Permissions")).isEqualTo(expected);
+  }
+
+  @Test
+  void refusesAChainThatWouldNotRemoveAHeader() {
+    String chain =
+        "{'Chain':{'Nodes':{'r':{'Routes':[{'Definition':{'Destination':{'RequestHeaders':{'Remove':['x']}}}}]}}}}";
+
+    assertThatThrownBy(() -> encode("DiscoveryChain.Get.reply", chain))
+        .hasMessageContaining("RequestHeaders");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          mesh | {'TLS':{'Incoming':{'TLSMinVersion':'TLSv1_3'}}} | TLS
+          mesh | {'HTTP':{'SanitizeXForwardedClientCert':true}} | HTTP
+          ingress-gateway | {'TLS':{'Enabled':true,'TLSMinVersion':'TLSv1_3'}} | TLSMinVersion
+          ingress-gateway | {'Listeners':[{'Port':1,'TLS':{'Enabled':true}}]} | TLS
+          service-defaults | {'EnvoyExtensions':[{'Name':'builtin/ext-authz'}]} | EnvoyExtensions
+          service-router | {'Routes':[{'Match':{'HTTP':{'CaseInsensitive':true}}}]} | CaseInsensitive
+          """)
+  void refusesAnEntryThatWouldLoseAProtection(String kind, String entry, String field) {
+    assertThatThrownBy(() -> encode(kind, entry)).hasMessageContaining(field);
+    assertThatThrownBy(() -> json("[" + entry + "]").parts(Shapes.of(kind)))
+        .hasMessageContaining(field);
+  }
+
+  @Test
+  void dropsHarmlessAndEmptyFields() {
+    assertThat(encode("mesh", "{'TLS':{'Incoming':{}},'ValidateClusters':true,'Meta':{'TLS':'a'}}"))
+        .isEqualTo(encode("mesh", "{'Meta':{'TLS':'a'}}"));
+  }
+}
