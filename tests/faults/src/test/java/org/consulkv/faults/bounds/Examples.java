@@ -59,7 +59,8 @@ final class Examples {
 
   private static void createNamedObjects(LoadedServer server) {
     for (String name : List.of("local", "local-check", "removed", "removed-check")) {
-      String check = name.endsWith("check") ? ",\"Check\":{\"TTL\":\"1h\"}" : "";
+      // The check of "local" stays critical, so its health does not depend on other examples.
+      String check = name.equals("removed") ? "" : ",\"Check\":{\"TTL\":\"1h\"}";
       server.put("/v1/agent/service/register", "{\"Name\":\"" + name + "\"" + check + "}");
     }
     for (String source : List.of("a", "removed")) {
