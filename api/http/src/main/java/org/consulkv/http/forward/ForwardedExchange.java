@@ -127,7 +127,8 @@ final class ForwardedExchange implements Exchange {
       return true;
     }
     if (parsed == null) {
-      MemoryBudget.Transfer begun = MemoryBudget.INPUT.begin(() -> {});
+      MemoryBudget.Transfer begun =
+          MemoryBudget.INPUT.begin(request.origin().address(peer), () -> {});
       var _ = answer.whenComplete((_, _) -> begun.end());
       parsed = begun;
     }

@@ -153,8 +153,11 @@ public final class ForwardedRequestHandler {
   }
 
   private void answer(InputStream from, OutputStream to) throws IOException {
-    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
-    MemoryBudget.Transfer headMemory = MemoryBudget.INPUT.begin(Thread.currentThread()::interrupt);
+    CallerId agent = CallerId.ofAddress(RpcPeer.current().ip());
+    MemoryBudget.Transfer memory =
+        MemoryBudget.INPUT.begin(agent, Thread.currentThread()::interrupt);
+    MemoryBudget.Transfer headMemory =
+        MemoryBudget.INPUT.begin(agent, Thread.currentThread()::interrupt);
     try {
       ForwardedRequest request = head(from, headMemory);
       RequestHandler call = open(request);

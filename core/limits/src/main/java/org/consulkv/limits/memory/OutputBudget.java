@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
@@ -92,10 +93,14 @@ public final class OutputBudget {
 
   /// Blocks while the results and bodies of responses alone exceed the limit, for at most two
   /// seconds.
-  public synchronized void awaitRoom() {
+  ///
+  /// @param givesUp ends the wait early; must not block
+  public synchronized void awaitRoom(BooleanSupplier givesUp) {
     closeStalled();
     long deadlineNanos = clock.nanos() + MAX_WAIT.toNanos();
-    while (sharedBytes > limitBytes && clock.nanos() - deadlineNanos < 0) {
+    while (sharedBytes > limitBytes
+        && clock.nanos() - deadlineNanos < 0
+        && !givesUp.getAsBoolean()) {
       try {
         wait(POLL_MILLIS);
       } catch (InterruptedException e) {

@@ -30,6 +30,8 @@ public final class Turns {
   /// The memory of a waiting request, apart from what its caller states.
   public static final int WAITER_BYTES = 1024;
 
+  private static final int MIN_BACKLOG = 4;
+
   private final long slots;
   private final QueueLimits limits;
 
@@ -106,6 +108,18 @@ public final class Turns {
   /// Whether further work would have to wait. Only then is it worth finding out its exact caller.
   public synchronized boolean isBusy() {
     return waiting > 0 || used >= slots;
+  }
+
+  /// Whether delaying the running work of this caller would make others pay for a flood: most of
+  /// the waiting work is the backlog of one caller, and there is work of another.
+  public synchronized boolean wouldDelayBystander(CallerId running) {
+    for (Map.Entry<CallerId, CallerQueue> queue : queues.entrySet()) {
+      int length = queue.getValue().waiters.size();
+      if (length >= MIN_BACKLOG && length > waiting / 2) {
+        return queues.size() > 1 || !queue.getKey().equals(running);
+      }
+    }
+    return false;
   }
 
   /// Starts work in the caller's turn. It has one slot until its future completes.

@@ -97,6 +97,16 @@ class TurnsTest {
   }
 
   @Test
+  void aBystanderIsAnyOtherCallerThanTheOneWithMostOfTheBacklog() {
+    assertThat(turns.wouldDelayBystander(MODEST)).isFalse();
+    IntStream.range(0, 10).forEach(_ -> outcome(submit(GREEDY, "")));
+    assertThat(turns.wouldDelayBystander(MODEST)).isTrue();
+    assertThat(turns.wouldDelayBystander(GREEDY)).isFalse();
+    var _ = submit(MODEST, "");
+    assertThat(turns.wouldDelayBystander(GREEDY)).isTrue();
+  }
+
+  @Test
   void heavyWorkTakesSeveralSlots() {
     Turns window = Turns.forWork(10, limits);
     Stream.of("a", "b", "c").forEach(name -> outcome(window.run(GREEDY, 6, 0, () -> begin(name))));

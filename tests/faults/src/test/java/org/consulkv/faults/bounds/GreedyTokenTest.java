@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +49,10 @@ class GreedyTokenTest {
   private static final Duration LOAD_TIME = Duration.ofSeconds(40);
 
   private static final long ALLOWED_MILLIS = Integer.getInteger("faults.answer_millis", 1000);
+
+  /// Requests that are costly themselves, and need that time after their wait.
+  private static final Set<String> COSTLY_KINDS = Set.of("long query", "costly write");
+
   private static final int TREE_KEYS = 2_000;
   private static final String LARGE_VALUE = "x".repeat(400_000);
   private static final String LONG_QUERY = "kv/load/?recurse";
@@ -118,7 +123,10 @@ class GreedyTokenTest {
         .allSatisfy((kind, statuses) -> assertThat(statuses).as(kind).containsExactly(200));
     assertThat(modest.longestMillis())
         .allSatisfy((kind, millis) ->
-            assertThat(millis).as(kind).isLessThanOrEqualTo(ALLOWED_MILLIS + costlyMillis));
+            assertThat(millis)
+                .as(kind)
+                .isLessThanOrEqualTo(
+                    ALLOWED_MILLIS + costlyMillis * (COSTLY_KINDS.contains(kind) ? 2 : 1)));
   }
 
   private static void assertSlowedDown(Traffic greedy) {

@@ -192,17 +192,17 @@ public final class QueryEvaluator {
         caller,
         1,
         REQUEST_BYTES + queryBytes,
-        () -> CompletableFuture.supplyAsync(evaluation, this::onWorker));
+        () -> CompletableFuture.supplyAsync(evaluation, task -> onWorker(caller, task)));
   }
 
   /// Runs an evaluation for waiters that were admitted already.
   void execute(CallerId caller, Runnable evaluation) {
-    turns.executor(caller, this::onWorker).execute(evaluation);
+    turns.executor(caller, task -> onWorker(caller, task)).execute(evaluation);
   }
 
-  private void onWorker(Runnable evaluation) {
+  private void onWorker(CallerId caller, Runnable evaluation) {
     workers.execute(() -> {
-      OutputBudget.PROCESS.awaitRoom();
+      OutputBudget.PROCESS.awaitRoom(() -> turns.wouldDelayBystander(caller));
       evaluation.run();
     });
   }
