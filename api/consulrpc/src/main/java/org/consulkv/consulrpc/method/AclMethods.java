@@ -168,7 +168,7 @@ final class AclMethods {
               return call.run(
                   call.flag("Create") || accessor.isMissingNode()
                       ? new TokenWrites.Create(token)
-                      : new TokenWrites.Update(id(accessor, "token"), token),
+                      : new TokenWrites.Update(TokenWrites.accessor(accessor.asText()), token),
                   AclJson.TOKEN::write);
             })
         .withBodies();
@@ -178,7 +178,8 @@ final class AclMethods {
           JsonNode token = call.field("ACLToken");
           return call.run(
               new TokenWrites.Clone(
-                  id(token.path("AccessorID"), "token"), token.path("Description").asText()),
+                  TokenWrites.accessor(token.path("AccessorID").asText()),
+                  token.path("Description").asText()),
               AclJson.TOKEN::write);
         });
     addDelete(methods, "Token", "token", TokenWrites.Delete::new);

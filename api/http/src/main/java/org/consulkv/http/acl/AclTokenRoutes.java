@@ -27,8 +27,6 @@ import org.consulkv.state.acl.AclQueries.TokenFilter;
 
 /// `/v1/acl/token` and `/v1/acl/tokens`.
 record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
-  private static final String LOOKUP =
-      "Failed acl token lookup by accessor: failed acl token lookup";
   private static final String CLONE = "/clone";
   private static final Entry<TokenView> TOKEN = new Entry<>(AclJson.TOKEN, AclResolver.NOT_FOUND);
   private static final Entry<TokenView> OWN_TOKEN =
@@ -89,10 +87,10 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
     String path = request.restText();
     NewToken token = token(request);
     if (path.endsWith(CLONE)) {
-      AclId accessor = AclJson.parseId(path.substring(0, path.length() - CLONE.length()), LOOKUP);
+      AclId accessor = TokenWrites.accessor(path.substring(0, path.length() - CLONE.length()));
       request.respond(new TokenWrites.Clone(accessor, token.description()), AclJson.TOKEN);
     } else {
-      request.respond(new TokenWrites.Update(AclJson.parseId(path, LOOKUP), token), AclJson.TOKEN);
+      request.respond(new TokenWrites.Update(TokenWrites.accessor(path), token), AclJson.TOKEN);
     }
   }
 

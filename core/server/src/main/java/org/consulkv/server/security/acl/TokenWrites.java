@@ -25,6 +25,11 @@ import org.consulkv.state.radix.WatchSet;
 public final class TokenWrites {
   private TokenWrites() {}
 
+  /// Parses the accessor of the token that an [Update] or a [Clone] names.
+  public static AclId accessor(String text) {
+    return AclJson.parseId(text, "Failed acl token lookup by accessor: failed acl token lookup");
+  }
+
   public record Create(NewToken token) implements AclWrite<TokenView> {
     @Override
     public boolean belongsToPrimary(Context context) {
