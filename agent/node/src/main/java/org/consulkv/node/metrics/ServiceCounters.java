@@ -46,7 +46,9 @@ public final class ServiceCounters {
     var _ =
         gateway
             .read(
-                Envelope.of(caller, executor), new CatalogReads.Exists(service), QueryOptions.STALE)
+                Envelope.of(caller, executor).countedElsewhere(),
+                new CatalogReads.Exists(service),
+                QueryOptions.STALE)
             .thenAccept(exists -> {
               if (!exists.value()) {
                 countNotFound(service);

@@ -14,7 +14,9 @@ import org.consulkv.server.engine.permission.Caller;
 public record CallerMeter(CallerLoad load, TokenLimiter limiter) {
   /// @throws ApiException if the caller exceeds the limit of its token
   void admit(Envelope envelope, Operation operation, Context context) {
-    if (envelope.counters == null) {
+    if (envelope.isCountedElsewhere) {
+      envelope.counters = load.of(context.caller().id());
+    } else if (envelope.counters == null) {
       envelope.counters = count(context.caller().id(), !operation.isQuery());
       if (!operation.isEssential(context)) {
         limiter.admit(context.caller());

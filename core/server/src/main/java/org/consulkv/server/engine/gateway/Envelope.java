@@ -38,7 +38,11 @@ public final class Envelope {
 
   boolean isWrite;
 
-  /// Also set when the request was sent to the leader, and has come back.
+  /// Whether another envelope counts the request for its caller.
+  boolean isCountedElsewhere;
+
+  /// Also set when the request was sent to the leader, and has come back. It concerns only reads,
+  /// because those also come back if the leader cannot be reached.
   boolean staysHere;
 
   boolean hasRefreshedToken;
@@ -111,6 +115,13 @@ public final class Envelope {
     return this;
   }
 
+  /// For a step of a request that has another envelope. It is not counted as a further request of
+  /// the caller, and uses nothing of the limit of its token.
+  public Envelope countedElsewhere() {
+    isCountedElsewhere = true;
+    return this;
+  }
+
   /// @param check runs after each authentication, and throws an `ApiException` to deny the request
   public Envelope guardedBy(Consumer<Caller> check) {
     guard = check;
@@ -125,8 +136,8 @@ public final class Envelope {
     return this;
   }
 
-  /// Keeps further operations from being sent to the leader, because a part of the response has
-  /// come from this server.
+  /// Keeps further reads from being sent to the leader, because a part of the response has come
+  /// from this server.
   public Envelope stayingHere() {
     staysHere = true;
     return this;

@@ -19,6 +19,9 @@ abstract sealed class Request {
   /// False once the front end has been waiting for the answer of this server.
   boolean mayBeForwarded = true;
 
+  /// Whether it was sent to the leader, and runs here after all.
+  boolean hasComeBack;
+
   boolean hasWaited;
   volatile boolean cancelled;
 

@@ -58,10 +58,10 @@ final class Routing {
       }
       return true; // a malformed request is reported first
     }
-    if (envelope.staysHere) {
+    if (request.hasComeBack) {
       return true;
     }
-    if (placement == Placement.HEALTHY_SERVER && replica.prefersLeader()) {
+    if (placement == Placement.HEALTHY_SERVER && !envelope.staysHere && replica.prefersLeader()) {
       forward.readFromLeader(false, comeBack(request, gateway));
       return false;
     }
@@ -93,7 +93,9 @@ final class Routing {
     if (request.placement == Placement.LEADER) {
       return forward.retry(comeBack(request, gateway));
     }
-    if (request.placement == Placement.HEALTHY_SERVER
+    // A query that needs no state may run anywhere, but still fails at the barrier.
+    boolean isQuery = request instanceof Request.Translated query && query.operation.isQuery();
+    if ((request.placement == Placement.HEALTHY_SERVER || isQuery)
         && (error instanceof UnusableStateException || replica.prefersLeader())
         && !replica.leads()) {
       forward.readFromLeader(true, comeBack(request, gateway));
@@ -111,6 +113,7 @@ final class Routing {
 
   private static Runnable comeBack(Request request, Gateway gateway) {
     return () -> {
+      request.hasComeBack = true;
       request.envelope.staysHere = true;
       gateway.serve(request);
     };

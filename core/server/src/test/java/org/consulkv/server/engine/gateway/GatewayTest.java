@@ -13,12 +13,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.ServerCondition;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.cluster.autopilot.AutopilotOperations;
+import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
@@ -322,6 +326,44 @@ class GatewayTest {
     node.log.lead(true);
     forward.comeBack.run();
     assertThat(result).isCompletedWithValue("a");
+  }
+
+  @Test
+  void sendsAQueryThatNeedsNoStateToTheLeaderIfThisServerIsBehind() {
+    var forward = new Destinations();
+    node.log.follow(Duration.ZERO);
+    node.log.fallBehind();
+
+    var result =
+        gateway.execute(
+            Envelope.ofSystem().forwardedBy(forward),
+            new RaftOperations.Configuration(node.server.capabilities().raft()));
+
+    assertThat(result).isNotDone();
+    assertThat(forward.chosen).containsExactly("leader");
+  }
+
+  @Test
+  void runsNoOperationOfTheLeaderOnASickServerThatHasFailedToReachIt() {
+    var forward = new Destinations();
+    node.log.follow(Duration.ZERO);
+    node.log.nameLeader("other");
+    node.log.health().set(new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, ""));
+    Envelope envelope = Envelope.ofSystem().forwardedBy(forward);
+    var health = new AutopilotOperations.Health(node.server.capabilities().autopilot());
+    List<CompletableFuture<?>> results = new ArrayList<>();
+
+    gateway.admit(
+        envelope,
+        Placement.HEALTHY_SERVER,
+        Admission.of(
+            () -> results.add(gateway.execute(envelope, health)),
+            failure -> results.add(CompletableFuture.failedFuture(failure))));
+    node.log.health().set(ServerCondition.HEALTHY);
+    forward.comeBack.run();
+
+    assertThat(forward.chosen).containsExactly("leader", "leader");
+    assertThat(results).singleElement().matches(result -> !result.isDone());
   }
 
   @Test

@@ -7,11 +7,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.LoadOperations;
+import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
@@ -66,6 +70,19 @@ class TokenLimiterTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("may run an older release");
+  }
+
+  @Test
+  void usesNothingOfTheLimitForAFurtherStepOfARequest() {
+    limit(greedy, 1);
+
+    assertThat(read(Envelope.of(greedy, Runnable::run).countedElsewhere())).isCompleted();
+    assertThat(read(Envelope.of(greedy, Runnable::run))).succeedsWithin(Duration.ZERO);
+    assertThat(read(Envelope.of(greedy, Runnable::run))).isCompletedExceptionally();
+  }
+
+  private CompletableFuture<?> read(Envelope envelope) {
+    return node.server.gateway().read(envelope, new CatalogReads.Exists("web"), QueryOptions.STALE);
   }
 
   private void limit(Caller caller, int rate) {
