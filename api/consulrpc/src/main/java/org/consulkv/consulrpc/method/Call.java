@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
@@ -310,32 +311,28 @@ final class Call extends CallRequest implements Admission {
         });
   }
 
+  /// The worker that writes a long body also builds its replies, so such bodies do not pile up. One
+  /// that was written before counts as output while it waits for a worker.
   private void deliver(Indexed<Result> result, Freshness freshness, CompletableFuture<Answer> to) {
     ReplicaStatus.Contact contact = methods.contact(freshness);
-    failWith(
-        AsyncErrors.attempt(() -> result.value().body(workers(), !method.writes))
-            .thenAccept(body -> convert(new Answer(result.index(), contact, body), to)));
-  }
-
-  /// A long body counts as output until its reply is built, so that more are refused while too many
-  /// wait. The step on the loop lets the translation add its steps before the worker runs them.
-  private void convert(Answer answer, CompletableFuture<Answer> to) {
-    JsonBody body = answer.body();
-    if (body.length() <= MemoryBudget.SMALL_BYTES) {
-      to.complete(answer);
-      return;
+    // The step on the loop lets the translation add its steps before the worker runs them.
+    Executor later = task -> loop.execute(() -> workers().execute(task));
+    CompletableFuture<JsonBody> body =
+        AsyncErrors.attempt(() -> result.value().body(later, !method.writes));
+    if (body.state() == Future.State.SUCCESS
+        && body.resultNow().length() > MemoryBudget.SMALL_BYTES) {
+      JsonBody known = body.resultNow();
+      OutputBudget.Charge queued =
+          OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(known, known.length()));
+      body = CompletableFuture.supplyAsync(() -> known, later);
+      var _ = body.thenRun(queued::end);
     }
-    OutputBudget.Charge charge =
-        OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(body, body.length()));
-    loop.execute(() ->
-        workers()
-            .execute(() -> {
-              try {
-                to.complete(answer);
-              } finally {
-                charge.end();
-              }
-            }));
+    failWith(
+        body.thenAccept(written -> {
+          if (!running.isDone()) {
+            to.complete(new Answer(result.index(), contact, written));
+          }
+        }));
   }
 
   Agent agent() {

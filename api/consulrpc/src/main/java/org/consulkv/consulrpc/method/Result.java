@@ -70,7 +70,8 @@ final class Result implements QueryEvaluator.Measured {
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    OutputBudget.Charge queued = OutputBudget.PROCESS.charge(valueBytes, OutputBudget.Shared.NONE);
+    OutputBudget.Charge queued =
+        OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(this, valueBytes));
     CompletableFuture<JsonBody> written =
         CompletableFuture.supplyAsync(
             () -> JsonBody.write(content, MAX_BYTES).orElseThrow(WireEncoder::tooLong), workers);
