@@ -139,22 +139,26 @@ public final class LoadOperations {
       AclId id = parse(accessor);
       // Apply checks this again. A mistyped accessor must not raise the version of the state.
       if (AclQueries.token(context.snapshot(), WatchSet.NONE, id).value().isEmpty()) {
-        throw unknownToken();
+        throw unknownToken(context);
       }
       return context
           .propose(new AclCommand.LimitToken(id, rate))
           .thenApply(outcome -> {
             if (outcome instanceof Outcome.Failed) {
-              throw unknownToken();
+              throw unknownToken(context);
             }
             return true;
           });
     }
 
     /// Does not repeat the accessor, which may be a secret that was given by mistake.
-    private static ApiException unknownToken() {
+    private static ApiException unknownToken(Context context) {
+      String advice =
+          context.aclSettings().enabled()
+              ? "give the AccessorID, not the SecretID"
+              : "without access control, use limits.request_limits";
       return new ApiException(
-          ErrorKind.NOT_FOUND, "This datacenter stores no token with this accessor ID");
+          ErrorKind.NOT_FOUND, "This datacenter stores no token with this accessor ID; " + advice);
     }
   }
 

@@ -16,10 +16,6 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
-import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
-import org.consulkv.state.catalog.Check;
-import org.consulkv.state.radix.WatchSet;
 
 /// The only way for clients and agents to register and deregister.
 public final class CatalogWrites {
@@ -43,18 +39,11 @@ public final class CatalogWrites {
       }
     }
 
-    /// True if an agent reports the results of checks that are registered already.
+    /// An agent ends its round at a refusal, and writes nothing until its retry. That would delay
+    /// the results of all its checks, also those of other tokens.
     @Override
     public boolean isEssential(Context context) {
-      return automatic
-          && request instanceof Register register
-          && !register.checks().isEmpty()
-          && register.checks().stream().allMatch(check -> exists(context.snapshot(), check));
-    }
-
-    private static boolean exists(Snapshot state, Check check) {
-      var id = new NodeScopedId(check.node(), check.id());
-      return state.first(CatalogTables.CHECK_ID, id, WatchSet.NONE).isPresent();
+      return automatic;
     }
 
     /// The permission depends on the owners of the entries, so each attempt checks it.

@@ -35,6 +35,12 @@ public final class SyncReads {
             Resource.NODE,
             Resource.SERVICE);
 
+    /// As for [CatalogWrites.Change#isEssential].
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -93,6 +99,12 @@ public final class SyncReads {
   /// Fails unless the caller may write some node or service. It precedes the decoding of a long
   /// change.
   public record MayWrite() implements Read<Boolean> {
+    /// As for [CatalogWrites.Change#isEssential].
+    @Override
+    public boolean isEssential(Context context) {
+      return true;
+    }
+
     @Override
     public Permission permission(Context context) {
       return AgentPermissions.WRITE_ANY;

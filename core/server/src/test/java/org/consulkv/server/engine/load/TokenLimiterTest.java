@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +13,13 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.LoadOperations;
 import org.consulkv.server.discovery.catalog.CatalogReads;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
@@ -25,6 +29,11 @@ import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Token;
+import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.CatalogCommand.Deregister;
+import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +73,7 @@ class TokenLimiterTest {
         .isCompletedWithValue(false);
     assertThatThrownBy(
             () -> node.run(new LoadOperations.SetLimit(new UUID(9, 9).toString(), 1)).join())
-        .hasMessageContaining("stores no token");
+        .hasMessageContainingAll("stores no token", "without access control");
     assertThat(node.run(new LoadOperations.SetLimit(greedy.accessor(), 1)))
         .as("no server reports its release")
         .failsWithin(Duration.ZERO)
@@ -83,6 +92,33 @@ class TokenLimiterTest {
 
   private CompletableFuture<?> read(Envelope envelope) {
     return node.server.gateway().read(envelope, new CatalogReads.Exists("web"), QueryOptions.STALE);
+  }
+
+  @Test
+  void neverRefusesTheSyncOfAnAgentBecauseThatWouldDelayItsOtherTokens() {
+    var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
+    var register =
+        new Register(web, false, Optional.of(Service.of("web", "s", "s", 80)), List.of());
+    limit(greedy, 1);
+    assertThat(change(register, false)).isCompleted();
+    assertThat(change(register, false).exceptionNow()).hasMessageContaining("rate limit exceeded");
+
+    assertThat(read(new SyncReads.View("web"))).isCompleted();
+    assertThat(read(new SyncReads.MayWrite())).isCompleted();
+    assertThat(change(new Deregister("web", "s", ""), true)).isCompleted();
+    assertThat(change(register, true)).isCompleted();
+  }
+
+  private CompletableFuture<Void> change(CatalogCommand command, boolean automatic) {
+    return node.server
+        .gateway()
+        .execute(Envelope.of(greedy, Runnable::run), new CatalogWrites.Change(command, automatic));
+  }
+
+  private CompletableFuture<?> read(Read<?> read) {
+    return node.server
+        .gateway()
+        .read(Envelope.of(greedy, Runnable::run), read, QueryOptions.DEFAULT);
   }
 
   private void limit(Caller caller, int rate) {
