@@ -37,7 +37,7 @@ public final class LimitDelete extends ClientCommand {
     terminal.print(
         Boolean.TRUE.equals(removed)
             ? "Removed the limit of token " + arguments.getFirst()
-            : "Token " + arguments.getFirst() + " has no limit");
+            : "No limit has this accessor ID; \"consul operator limit list\" shows all limits");
     return ExitCode.OK;
   }
 }

@@ -46,7 +46,7 @@ public final class LimitList extends ClientCommand {
         table.row(
             it.text("AccessorID"),
             it.text("Rate") + "/s",
-            terminal.harmless(it.text("Description"))));
+            Top.cell(it.text("Description"), terminal)));
     format.print(limits, limits.isEmpty() ? "No token has a limit" : table.toString(), terminal);
     return ExitCode.OK;
   }

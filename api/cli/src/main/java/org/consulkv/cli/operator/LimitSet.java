@@ -17,7 +17,10 @@ import org.consulkv.cli.flag.FlagKind;
 public final class LimitSet extends ClientCommand {
   private final Flag rate =
       flags.declare(
-          "rate", FlagKind.UINT, "0", "Allows this many requests per second on each server");
+          "rate",
+          FlagKind.UINT,
+          "",
+          "Allows this many requests per second on each server; required");
 
   public LimitSet() {
     super(RequestScope.DATACENTER);
@@ -31,8 +34,9 @@ public final class LimitSet extends ClientCommand {
         """
         Give the accessor ID that "consul operator top" prints. Each server of the
         datacenter answers further requests of the token with status 429. Renewals of
-        sessions, results of checks and the commands for limits always pass. The limit
-        lasts until you delete it or the token. You need operator:write.
+        sessions, registrations with agents, results of checks and the commands for
+        limits always pass. The limit lasts until you delete it or the token. You need
+        operator:write. The first limit ends the way back to release 1.0.0.
         """,
         "consul operator limit set -rate=50 6a1253d2-1785-24fd-91c2-f8e78c745511");
   }
@@ -63,7 +67,9 @@ public final class LimitSet extends ClientCommand {
     if (arguments.isEmpty()) {
       throw new CommandError("Must specify the accessor ID of a token");
     }
-    refuseArguments(arguments.subList(1, arguments.size()));
+    if (arguments.size() > 1) {
+      throw new CommandError("Too many arguments (expected 1, got " + arguments.size() + ")");
+    }
     return "/v1/operator/token-limit/" + arguments.getFirst();
   }
 }

@@ -47,6 +47,7 @@ public final class Top extends ClientCommand {
         The second table has the largest folders and keys. With PREFIX, only that table
         is printed, for the keys below the prefix. The command needs no leader. With
         access control, you need operator:read, and see only keys that you may list.
+        "consul operator limit set" slows a token down.
         """,
         "consul operator top -sort=writes");
   }
@@ -58,7 +59,9 @@ public final class Top extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments.stream().skip(1).toList());
+    if (arguments.size() > 1) {
+      return terminal.fail("Too many arguments (expected at most 1, got " + arguments.size() + ")");
+    }
     String measure = MEASURES.stream().filter(sort.text()::equalsIgnoreCase).findFirst().orElse("");
     if (measure.isEmpty()) {
       return terminal.fail("Invalid -sort: must be busy, reads, writes, refused or waiting");
@@ -125,9 +128,14 @@ public final class Top extends ClientCommand {
           rate(caller, "Refused"),
           caller.text("Waiting"),
           caller.number("Limit") == 0 ? "-" : caller.text("Limit") + "/s",
-          terminal.harmless(caller.text("Description")));
+          cell(caller.text("Description"), terminal));
     }
     return table;
+  }
+
+  /// Replaces line breaks, with which the author of a key or a description could forge a row.
+  static String cell(String text, Terminal terminal) {
+    return terminal.harmless(text.replaceAll("\\R", " "));
   }
 
   private static String name(JsonObject caller) {
@@ -147,8 +155,7 @@ public final class Top extends ClientCommand {
 
   private static String prefixTable(JsonObject data, Terminal terminal) {
     Columns table = new Columns().row("Prefix", "Keys", "Size");
-    data.objects("Prefixes")
-        .forEach(it -> addSize(table, terminal.harmless(it.text("Prefix")), it));
+    data.objects("Prefixes").forEach(it -> addSize(table, cell(it.text("Prefix"), terminal), it));
     addSize(table, "(total)", data);
     return table.toString();
   }

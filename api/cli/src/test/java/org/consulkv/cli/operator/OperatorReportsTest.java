@@ -74,6 +74,38 @@ class OperatorReportsTest {
   }
 
   @Test
+  void printsEachKeyInOneRowSoThatItsNameCannotForgeAnother() {
+    agent.on(
+        "GET /v1/operator/top/prefixes?prefix=a&stale=",
+        200,
+        """
+        {"Keys": 1, "Bytes": 1, "Prefixes": [{"Prefix": "a\\nb\\r", "Keys": 1, "Bytes": 1}]}
+        """);
+
+    assertThat(shell.run("operator", "top", "a")).isZero();
+
+    assertThat(shell.out().replaceAll(" +", " ").lines())
+        .containsExactly("Prefix Keys Size", "a b 1 1B", "(total) 1 1B");
+  }
+
+  @Test
+  void doesNotRepeatAnArgumentWithoutALimitBecauseItMayBeASecret() {
+    agent.on("DELETE /v1/operator/token-limit/secret", 200, "false");
+
+    assertThat(shell.run("operator", "limit", "delete", "secret")).isZero();
+
+    assertThat(shell.out()).startsWith("No limit").doesNotContain("secret");
+  }
+
+  @Test
+  void saysThatTopAndLimitsTakeOneArgument() {
+    assertThat(shell.run("operator", "top", "a", "b")).isOne();
+    assertThat(shell.err()).isEqualTo("Too many arguments (expected at most 1, got 2)\n");
+    assertThat(shell.run("operator", "limit", "delete", "a", "b")).isOne();
+    assertThat(shell.err()).isEqualTo("Too many arguments (expected 1, got 2)\n");
+  }
+
+  @Test
   void sumsTheUsageOfAllDatacenters() {
     String one =
         """
