@@ -33,10 +33,6 @@ final class HostResolver implements AutoCloseable {
     InetAddress[] addressesOf(String host) throws UnknownHostException;
   }
 
-  HostResolver(NameService names) {
-    this(names, false);
-  }
-
   /// @param remoteOnly whether to refuse loopback, wildcard and link-local addresses
   HostResolver(NameService names, boolean remoteOnly) {
     this.remoteOnly = remoteOnly;

@@ -57,15 +57,7 @@ final class ProbeNetwork implements AutoCloseable {
   private final TlsContexts tls;
   private final ProxySettings proxies;
 
-  ProbeNetwork(Supplier<CheckTls> sharedTls) {
-    this(sharedTls, System.getenv());
-  }
-
   /// @param environment selects the proxies and the authorities of the machine
-  ProbeNetwork(Supplier<CheckTls> sharedTls, Map<String, String> environment) {
-    this(sharedTls, environment, false);
-  }
-
   /// @param remoteOnly see [CheckRunners#forRemoteTargets]
   ProbeNetwork(Supplier<CheckTls> sharedTls, Map<String, String> environment, boolean remoteOnly) {
     hostResolver = new HostResolver(InetAddress::getAllByName, remoteOnly);

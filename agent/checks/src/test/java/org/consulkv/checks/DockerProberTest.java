@@ -13,7 +13,8 @@ class DockerProberTest {
   private static final String OUTPUT = "to stdout\nto stderr\nend\n";
 
   @TempDir private Path folder = Path.of("");
-  private final ProbeNetwork network = new ProbeNetwork(() -> CheckTls.SYSTEM);
+  private final ProbeNetwork network =
+      new ProbeNetwork(() -> CheckTls.SYSTEM, System.getenv(), false);
 
   @AfterEach
   void stop() {

@@ -19,7 +19,7 @@ class HostResolverTest {
 
   @Test
   void keepsTheZoneOfAnAddress() {
-    try (var resolver = new HostResolver(InetAddress::getAllByName)) {
+    try (var resolver = new HostResolver(InetAddress::getAllByName, false)) {
       String host = HttpTarget.parse("http://[fe80::1%251]:80/").hostPort().host();
       assertThat(resolve(resolver, host).join().getFirst().getHostAddress()).endsWith(":1%1");
     }
@@ -56,7 +56,8 @@ class HostResolverTest {
   void resolvesOtherNamesWhileOneHangs() {
     InetAddress[] addresses = {InetAddress.getLoopbackAddress()};
     var slow = new CompletableFuture<InetAddress[]>();
-    try (var resolver = new HostResolver(host -> host.equals("slow") ? slow.join() : addresses)) {
+    try (var resolver =
+        new HostResolver(host -> host.equals("slow") ? slow.join() : addresses, false)) {
       var waiting = Stream.generate(() -> resolve(resolver, "slow")).limit(100).toList();
       Await.until(resolve(resolver, "fast")::isDone);
       slow.complete(addresses);

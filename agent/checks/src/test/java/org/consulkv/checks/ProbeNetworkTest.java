@@ -12,7 +12,7 @@ class ProbeNetworkTest {
   void anExpensiveSearchDoesNotDelayACheapOne() throws InterruptedException {
     var expensiveMayEnd = new Semaphore(0);
     var cheapHasEnded = new Semaphore(0);
-    try (var network = new ProbeNetwork(() -> CheckTls.SYSTEM)) {
+    try (var network = new ProbeNetwork(() -> CheckTls.SYSTEM, System.getenv(), false)) {
       BodySample body = network.newSample();
       var _ = body.write(Unpooled.wrappedBuffer(new byte[100_000]));
       var _ = network.search(work(".{200}x", body), expensiveMayEnd::acquireUninterruptibly);

@@ -50,7 +50,8 @@ class ProxyTunnelTest {
             "SSL_CERT_FILE",
             bundle.toString(),
             "SSL_CERT_DIR",
-            "/missing"));
+            "/missing"),
+        false);
   }
 
   @AfterEach

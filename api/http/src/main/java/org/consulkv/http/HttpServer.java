@@ -357,11 +357,6 @@ public final class HttpServer implements AutoCloseable {
     return listener.addresses();
   }
 
-  /// The number of open connections.
-  public int connections() {
-    return listener.connections();
-  }
-
   /// Stops gracefully: closes the listening sockets, answers blocking queries at once, and waits
   /// for other requests in progress.
   public void stop(Duration maxWait) {

@@ -47,7 +47,6 @@ import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.StateUpgrade;
-import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -68,7 +67,6 @@ import org.consulkv.server.security.acl.TokenWrites.BootstrapReservation;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.consulkv.server.security.login.AuthMethods;
 import org.consulkv.state.Outcome;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
 
 /// A server: its state, its replicated log, and everything that reads and writes them.
@@ -98,7 +96,6 @@ public final class Server implements AutoCloseable {
   private final ServerProbes serverProbes;
   private final LeaderDuties duties;
   private final TombstoneReaper reaper;
-  private final Supplier<String> cluster;
   private final AbsentMembers members;
 
   private Server(
@@ -113,7 +110,7 @@ public final class Server implements AutoCloseable {
     this.log = log;
     this.store = store;
     this.config = config;
-    cluster = context.cluster();
+
     var leaderWait =
         new LeaderRetry(clock, timers, randomSource, config.holdTimeout(), config.limits().held());
     var lockDelays = new LockDelays(clock, config.limits().lockDelays());
@@ -149,7 +146,7 @@ public final class Server implements AutoCloseable {
             reads,
             probes,
             config.acl(),
-            cluster,
+            context.cluster(),
             clock,
             randomSource,
             blockingQueries,
@@ -406,11 +403,6 @@ public final class Server implements AutoCloseable {
 
   public Store store() {
     return store;
-  }
-
-  /// The timeline of a state of this server.
-  public Timeline timeline(Snapshot snapshot) {
-    return Timeline.of(cluster.get(), snapshot);
   }
 
   public LogStatus status() {

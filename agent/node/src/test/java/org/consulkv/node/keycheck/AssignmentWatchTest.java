@@ -31,7 +31,7 @@ class AssignmentWatchTest implements KeyCheckClient, AssignmentWatch.Listener {
   public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
     return lists > 0
         ? new CompletableFuture<>()
-        : CompletableFuture.completedFuture(new AssignmentPage(true, List.of(), ""));
+        : CompletableFuture.completedFuture(new AssignmentPage(true, List.of(), "", 1));
   }
 
   @Override

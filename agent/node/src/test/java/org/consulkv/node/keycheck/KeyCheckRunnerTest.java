@@ -56,15 +56,16 @@ class KeyCheckRunnerTest {
   }
 
   private static Assignment tcp(String id) {
-    return new Assignment(id, "tcp", Bytes.utf8("{\"TCP\":\"127.0.0.1:1\",\"Interval\":\"10s\"}"));
+    return new Assignment(
+        id, "tcp", Bytes.utf8("{\"TCP\":\"127.0.0.1:1\",\"Interval\":\"10s\"}"), "");
   }
 
   @Test
   void startsTheChecksOfAllPagesAndReportsNothingBeforeTheirFirstProbe() {
-    client.query.complete(new AssignmentPage(true, List.of(tcp("a")), "b"));
+    client.query.complete(new AssignmentPage(true, List.of(tcp("a")), "b", 1));
     time.advance(Duration.ZERO);
     assertThat(client.from).isEqualTo("b");
-    client.query.complete(new AssignmentPage(true, List.of(tcp("b")), ""));
+    client.query.complete(new AssignmentPage(true, List.of(tcp("b")), "", 1));
     assertThat(runner.size()).isEqualTo(2);
 
     runner.close();
@@ -76,8 +77,8 @@ class KeyCheckRunnerTest {
   @Test
   void runsNoScriptWhateverTypeTheServersClaim() {
     var script =
-        new Assignment("a", "tcp", Bytes.utf8("{\"Args\":[\"true\"],\"Interval\":\"1s\"}"));
-    client.query.complete(new AssignmentPage(true, List.of(script), ""));
+        new Assignment("a", "tcp", Bytes.utf8("{\"Args\":[\"true\"],\"Interval\":\"1s\"}"), "");
+    client.query.complete(new AssignmentPage(true, List.of(script), "", 1));
     assertThat(runner.size()).isZero();
 
     time.advance(ofSeconds(1));
@@ -87,25 +88,25 @@ class KeyCheckRunnerTest {
         .matches(result -> result.status().equals("critical"))
         .matches(result -> result.output().startsWith("The agent cannot run this check"));
 
-    client.query.complete(new AssignmentPage(true, List.of(), ""));
+    client.query.complete(new AssignmentPage(true, List.of(), "", 1));
     time.advance(Duration.ofMinutes(5));
     assertThat(client.reported()).hasSize(1);
   }
 
   @Test
   void refusesNewChecksThatDoNotFitAndAsksForThemAgainWhenThereIsRoom() {
-    client.query.complete(new AssignmentPage(true, List.of(broken("b"), broken("c")), ""));
+    client.query.complete(new AssignmentPage(true, List.of(broken("b"), broken("c")), "", 1));
     time.advance(ofSeconds(1));
     client.reports.clear();
 
     client.query.complete(
-        new AssignmentPage(true, List.of(tcp("a"), broken("b"), broken("c")), ""));
+        new AssignmentPage(true, List.of(tcp("a"), broken("b"), broken("c")), "", 1));
     time.advance(ofSeconds(1));
     assertThat(client.reported())
         .singleElement()
         .matches(result -> result.ownId().equals("a") && result.output().contains("larger heap"));
 
-    var remaining = new AssignmentPage(true, List.of(tcp("a"), broken("b")), "");
+    var remaining = new AssignmentPage(true, List.of(tcp("a"), broken("b")), "", 1);
     client.query.complete(remaining);
     time.advance(ofSeconds(1));
     assertThat(client.digest).isNotEqualTo(tcp("a").digest() + broken("b").digest());
@@ -117,7 +118,7 @@ class KeyCheckRunnerTest {
   void identifiesACheckInTheLogByItsTargetWithoutSecrets() {
     String json = "{\"HTTP\":\"http://user:secret@h:1/ready?token=secret\",\"Interval\":\"1s\"}";
 
-    assertThat(runner.definition(new Assignment("a", "http", Bytes.utf8(json))).id())
+    assertThat(runner.definition(new Assignment("a", "http", Bytes.utf8(json), "")).id())
         .isEqualTo("key-check:a:http://h:1/ready");
     assertThat(runner.definition(new Assignment("a", "http", Bytes.utf8(json), "backends/b")).id())
         .isEqualTo("key:backends/b (a)");
@@ -125,7 +126,7 @@ class KeyCheckRunnerTest {
 
   /// A check that takes memory and never probes.
   private static Assignment broken(String id) {
-    return new Assignment(id, "tcp", Bytes.utf8("{}"));
+    return new Assignment(id, "tcp", Bytes.utf8("{}"), "");
   }
 
   @Test
@@ -140,9 +141,9 @@ class KeyCheckRunnerTest {
 
   @Test
   void repeatsItsResultsAtOnceAfterARestore() {
-    client.query.complete(new AssignmentPage(true, List.of(broken("a")), ""));
+    client.query.complete(new AssignmentPage(true, List.of(broken("a")), "", 1));
     time.advance(ofSeconds(1));
-    client.query.complete(new AssignmentPage(false, List.of(), ""));
+    client.query.complete(new AssignmentPage(false, List.of(), "", 1));
     time.advance(ofSeconds(1));
     assertThat(client.reported()).hasSize(1);
 

@@ -319,11 +319,6 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
-  /// The number of open connections.
-  public int connections() {
-    return connectionCount.get();
-  }
-
   /// Stops gracefully: closes the listening sockets, answers blocking queries at once, and waits
   /// for other requests in progress. Connections that are open after `maxWait` are closed.
   public void stop(Duration maxWait) {

@@ -46,10 +46,6 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     return filtered;
   }
 
-  public T value() {
-    return value;
-  }
-
   public int status() {
     return format.status(value);
   }

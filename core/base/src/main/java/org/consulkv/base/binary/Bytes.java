@@ -18,10 +18,6 @@ public final class Bytes implements Comparable<Bytes> {
     this.array = array;
   }
 
-  public static Bytes copyOf(byte[] array) {
-    return array.length == 0 ? EMPTY : new Bytes(array.clone());
-  }
-
   /// Wraps the array without a copy. The caller must not change it afterwards.
   public static Bytes owning(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array);

@@ -44,10 +44,6 @@ final class InternalQueries {
 
   record NoAnswer() implements Result {}
 
-  Keyring keyring() {
-    return keyring;
-  }
-
   Result handle(Query query) {
     if (!query.name().startsWith(PREFIX)) {
       return new NotInternal();

@@ -21,9 +21,5 @@ public sealed interface HistoryCommand extends Command {
   /// @param unchangedSince an index after which none of the keys may have changed; 0 for none
   record Rollback(
       Key key, boolean recurse, HistoryPoint point, boolean startsChecks, long unchangedSince)
-      implements HistoryCommand {
-    public Rollback(Key key, boolean recurse, HistoryPoint point) {
-      this(key, recurse, point, false, 0);
-    }
-  }
+      implements HistoryCommand {}
 }

@@ -196,10 +196,7 @@ public final class RadixTxn<V> {
 
   /// Fires the watches of everything that changed. Call it once, after the committed tree is
   /// visible.
-  public void fireWatches(RadixTree<V> committed) {
-    fireWatches(committed, Runnable::run);
-  }
-
+  ///
   /// @param forTrees fires the watches in removed subtrees, which visits all their nodes
   public void fireWatches(RadixTree<V> committed, Executor forTrees) {
     missing.publish(committed);

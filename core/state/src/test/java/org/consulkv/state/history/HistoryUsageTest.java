@@ -87,11 +87,12 @@ class HistoryUsageTest {
     for (String prefix : prefixes) {
       assertThatThrownBy(() -> valuesAt(prefix, index))
           .isInstanceOf(HistoryUnavailableException.class);
-      var rollback = new HistoryCommand.Rollback(Key.of(prefix), true, HistoryPoint.ofIndex(index));
+      var rollback =
+          new HistoryCommand.Rollback(Key.of(prefix), true, HistoryPoint.ofIndex(index), false, 0);
       assertThat(store.apply(rollback)).isInstanceOf(HistoryOutcome.Unavailable.class);
     }
     var rollback =
-        new HistoryCommand.Rollback(Key.of("app/db/"), true, HistoryPoint.ofIndex(index));
+        new HistoryCommand.Rollback(Key.of("app/db/"), true, HistoryPoint.ofIndex(index), false, 0);
     assertThat(store.apply(rollback)).isEqualTo(new HistoryOutcome.Restored(2, 0));
   }
 

@@ -219,7 +219,7 @@ class RadixTreeTest {
 
   private void publish(RadixTxn<Long> txn) {
     tree = txn.commit();
-    txn.fireWatches(tree);
+    txn.fireWatches(tree, Runnable::run);
   }
 
   private void step(Gen gen, RadixTxn<Long> txn) {

@@ -79,7 +79,7 @@ class WatchableNodeTest {
     RadixTxn<Long> txn = tree.edit();
     txn.put(key, value);
     RadixTree<Long> next = txn.commit();
-    txn.fireWatches(next);
+    txn.fireWatches(next, Runnable::run);
     return next;
   }
 }

@@ -36,7 +36,7 @@ class CopyGuardTest {
 
   /// @param meanwhile commands between the upload and its commit
   private Outcome upload(@Nullable Copy copy, Command... meanwhile) {
-    next.apply(new Begin(7), new Chunk(7, 0, Bytes.copyOf(old.image())));
+    next.apply(new Begin(7), new Chunk(7, 0, Bytes.owning(old.image())));
     List.of(meanwhile).forEach(next::apply);
     return next.apply(new Commit(7, 1, copy));
   }

@@ -87,9 +87,9 @@ class RestoreApplyTest {
   void continuesAfterALogSnapshotDuringTheUpload() throws IOException {
     byte[] image = source.image();
     int half = image.length / 2;
-    driver.apply(new Begin(7), new Chunk(7, 0, Bytes.copyOf(Arrays.copyOf(image, half))));
+    driver.apply(new Begin(7), new Chunk(7, 0, Bytes.owning(Arrays.copyOf(image, half))));
     driver.restore(driver.image());
-    Bytes rest = Bytes.copyOf(Arrays.copyOfRange(image, half, image.length));
+    Bytes rest = Bytes.owning(Arrays.copyOfRange(image, half, image.length));
     assertThat(driver.apply(new Chunk(7, 1, rest), new Commit(7, 2)))
         .isEqualTo(new RestoreOutcome.Restored());
     assertThat(driver.values()).isEqualTo(source.values());
@@ -110,7 +110,7 @@ class RestoreApplyTest {
 
   @Test
   void refusesAnIncompleteUpload() {
-    driver.apply(new Begin(7), new Chunk(7, 1, Bytes.copyOf(source.image())));
+    driver.apply(new Begin(7), new Chunk(7, 1, Bytes.owning(source.image())));
     assertThat(driver.apply(new Commit(7, 2)))
         .isEqualTo(new Outcome.Failed("part 0 of the snapshot is missing"));
   }
@@ -138,7 +138,7 @@ class RestoreApplyTest {
     for (int c = 0; c < chunks; c++) {
       int from = Math.min(image.length, c * size);
       int to = Math.min(image.length, from + size);
-      driver.apply(new Chunk(7, c, Bytes.copyOf(Arrays.copyOfRange(image, from, to))));
+      driver.apply(new Chunk(7, c, Bytes.owning(Arrays.copyOfRange(image, from, to))));
     }
     return driver.apply(new Commit(7, chunks));
   }

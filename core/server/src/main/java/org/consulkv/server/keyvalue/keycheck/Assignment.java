@@ -9,9 +9,6 @@ import org.consulkv.base.binary.Bytes;
 /// @param definition see [org.consulkv.state.kv.Binding.OwnCheck#definition]
 /// @param key the name for the log; empty unless the agent may list the key
 public record Assignment(String id, String type, Bytes definition, String key) {
-  public Assignment(String id, String type, Bytes definition) {
-    this(id, type, definition, "");
-  }
 
   /// The digest of a set of checks is the sum of theirs, and 0 for none. Ids are hashes already.
   public long digest() {

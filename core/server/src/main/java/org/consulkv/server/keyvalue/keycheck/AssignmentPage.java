@@ -9,10 +9,6 @@ import java.util.List;
 /// @param restoreIndex that of the state. A restore replaces the stored results of the checks.
 public record AssignmentPage(
     boolean changed, List<Assignment> checks, String next, long restoreIndex) {
-  /// A page of a state that was never restored.
-  public AssignmentPage(boolean changed, List<Assignment> checks, String next) {
-    this(changed, checks, next, 1);
-  }
 
   public AssignmentPage {
     checks = List.copyOf(checks);

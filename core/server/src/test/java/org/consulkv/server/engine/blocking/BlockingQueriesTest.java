@@ -439,7 +439,7 @@ class BlockingQueriesTest {
 
   private void restore(byte[] image) {
     node.server.writes().propose(new RestoreCommand.Begin(1)).join();
-    node.server.writes().propose(new RestoreCommand.Chunk(1, 0, Bytes.copyOf(image))).join();
+    node.server.writes().propose(new RestoreCommand.Chunk(1, 0, Bytes.owning(image))).join();
     node.server.writes().propose(new RestoreCommand.Commit(1, 1)).join();
   }
 

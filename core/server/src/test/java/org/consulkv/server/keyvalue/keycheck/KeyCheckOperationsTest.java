@@ -72,7 +72,7 @@ class KeyCheckOperationsTest {
 
     keys.put("a", BoundKeys.tcp("{}"));
     var check = new Assignment(keys.bound("a").ownId(), "tcp", Bytes.utf8("{}"), "a");
-    assertThat(first).isCompletedWithValue(new AssignmentPage(true, List.of(check), ""));
+    assertThat(first).isCompletedWithValue(new AssignmentPage(true, List.of(check), "", 1));
 
     CompletableFuture<AssignmentPage> second = await(check.digest(), "");
     keys.report("a", PASSING, "ok");
@@ -80,7 +80,7 @@ class KeyCheckOperationsTest {
     assertThat(second).isNotDone();
 
     keys.node.delete("a");
-    assertThat(second).isCompletedWithValue(new AssignmentPage(true, List.of(), ""));
+    assertThat(second).isCompletedWithValue(new AssignmentPage(true, List.of(), "", 1));
   }
 
   @Test
