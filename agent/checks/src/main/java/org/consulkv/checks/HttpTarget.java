@@ -171,10 +171,7 @@ record HttpTarget(
   }
 
   private static boolean mayBeInPath(int c) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || PUNCTUATION_OF_PATHS.indexOf(c) >= 0;
+    return Ascii.isLetterOrDigit(c) || PUNCTUATION_OF_PATHS.indexOf(c) >= 0;
   }
 
   private static byte[] unescaped(String path) throws MalformedUrlException {

@@ -228,7 +228,7 @@ final class LanMembers implements ClusterMembers {
 
   /// All servers have the same versions of the gossip protocol.
   private Optional<ServerPart> server(String address, Map<String, String> tags, int expect) {
-    int port = number(tags.get("port"));
+    int port = MemberTags.number(tags.get("port"));
     if (!MemberTags.isServer(tags) || port <= 0) {
       return Optional.empty();
     }
@@ -254,13 +254,5 @@ final class LanMembers implements ClusterMembers {
   private static String version(String build) {
     int colon = build.indexOf(':');
     return colon < 0 ? build : build.substring(0, colon);
-  }
-
-  private static int number(@Nullable String text) {
-    try {
-      return text == null ? -1 : Integer.parseInt(text);
-    } catch (NumberFormatException _) {
-      return -1;
-    }
   }
 }

@@ -1,7 +1,5 @@
 package org.consulkv.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.http.listener.Response;
@@ -68,11 +66,7 @@ final class ExcludedEndpoints {
   }
 
   private static void answer(ApiRequest request) {
-    request.send(
-        request
-            .reply(STATUS)
-            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body(message(request.route().path()).getBytes(UTF_8)));
+    request.send(request.reply(STATUS).plainText(message(request.route().path())));
   }
 
   private static String message(String path) {

@@ -1,7 +1,5 @@
 package org.consulkv.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.util.AsciiString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -162,9 +160,7 @@ final class RouteHandler implements RequestHandler {
   }
 
   private Runnable text(Response reply, String message) {
-    return () ->
-        request.send(
-            reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8)));
+    return () -> request.send(reply.plainText(message));
   }
 
   private void sendAllowedMethods() {

@@ -1,6 +1,7 @@
 package org.consulkv.node.cluster;
 
 import java.util.OptionalInt;
+import org.consulkv.base.text.Ascii;
 
 /// Finds errors in base64 text and reports them with Go's messages, as Consul does.
 final class Base64Error {
@@ -48,10 +49,6 @@ final class Base64Error {
   }
 
   private static boolean isDigit(char c) {
-    return (c >= 'A' && c <= 'Z')
-        || (c >= 'a' && c <= 'z')
-        || (c >= '0' && c <= '9')
-        || c == '+'
-        || c == '/';
+    return Ascii.isLetterOrDigit(c) || c == '+' || c == '/';
   }
 }

@@ -196,7 +196,8 @@ public final class MemberTags {
             new TreeMap<>(tags)));
   }
 
-  private static int number(@Nullable String text) {
+  /// The number in a tag; -1 if the tag is missing or malformed.
+  public static int number(@Nullable String text) {
     try {
       return text == null ? -1 : Integer.parseInt(text);
     } catch (NumberFormatException _) {

@@ -1,6 +1,5 @@
 package org.consulkv.cli.agent;
 
-import java.util.Collections;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -44,19 +43,13 @@ public final class AgentInfo extends ClientCommand {
     if (format.printed(stats, terminal)) {
       return ExitCode.OK;
     }
-    for (String section : sorted(stats)) {
+    for (String section : stats.sortedNames()) {
       terminal.print(section + ":");
       JsonObject facts = stats.object(section);
-      for (String fact : sorted(facts)) {
+      for (String fact : facts.sortedNames()) {
         terminal.print("\t" + fact + " = " + facts.text(fact));
       }
     }
     return ExitCode.OK;
-  }
-
-  private static List<String> sorted(JsonObject object) {
-    List<String> names = object.names();
-    Collections.sort(names);
-    return names;
   }
 }

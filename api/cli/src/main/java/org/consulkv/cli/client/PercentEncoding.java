@@ -1,6 +1,7 @@
 package org.consulkv.cli.client;
 
 import java.nio.charset.StandardCharsets;
+import org.consulkv.base.text.Ascii;
 
 /// Percent-encoding, compatible with Go's `net/url`.
 public final class PercentEncoding {
@@ -56,9 +57,6 @@ public final class PercentEncoding {
   }
 
   private static boolean isPlain(char c, String plain) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || plain.indexOf(c) >= 0;
+    return Ascii.isLetterOrDigit(c) || plain.indexOf(c) >= 0;
   }
 }

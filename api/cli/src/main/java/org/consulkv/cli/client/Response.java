@@ -107,6 +107,15 @@ public final class Response implements AutoCloseable {
     return header(headers, name);
   }
 
+  /// Parses the value of `X-Consul-Index`; 0 if it is empty.
+  public static long parseIndex(String header) {
+    try {
+      return header.isEmpty() ? 0 : Long.parseUnsignedLong(header);
+    } catch (NumberFormatException e) {
+      throw new ClientError("the X-Consul-Index " + header + " is not a number");
+    }
+  }
+
   /// Returns the values of a header that may be repeated.
   public List<String> headers(String name) {
     return values(headers, name);

@@ -146,6 +146,22 @@ public abstract class Command {
     }
   }
 
+  /// @throws CommandError if there is more than one argument after the flags
+  protected static void refuseSecondArgument(List<String> arguments) {
+    if (arguments.size() > 1) {
+      throw new CommandError("Too many arguments (expected 1, got " + arguments.size() + ")");
+    }
+  }
+
+  /// @throws CommandError unless the name of a file is the only argument
+  protected static String fileArgument(List<String> arguments) {
+    if (arguments.isEmpty() || arguments.getFirst().isEmpty()) {
+      throw new CommandError("Missing FILE argument");
+    }
+    refuseSecondArgument(arguments);
+    return arguments.getFirst();
+  }
+
   /// Prints an error and the help on standard error.
   protected final int failWithHelp(String error, Terminal terminal) {
     terminal.error(error);

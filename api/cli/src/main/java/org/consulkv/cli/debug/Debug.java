@@ -90,9 +90,7 @@ public final class Debug extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (!arguments.isEmpty()) {
-      return terminal.fail("Too many arguments (expected 0, got " + arguments.size() + ")");
-    }
+    refuseArguments(arguments);
     List<String> targets = targets();
     requireAtLeast(duration, SHORTEST_DURATION);
     requireAtLeast(interval, SHORTEST_INTERVAL);

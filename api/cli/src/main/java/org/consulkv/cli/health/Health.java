@@ -75,9 +75,7 @@ public final class Health extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
+    refuseSecondArgument(arguments);
     if (arguments.contains("")) {
       return terminal.fail("Error! SERVICE must not be empty");
     }

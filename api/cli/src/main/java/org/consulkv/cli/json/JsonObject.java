@@ -28,6 +28,12 @@ public final class JsonObject {
     return new ArrayList<>(fields.keySet());
   }
 
+  public List<String> sortedNames() {
+    List<String> names = names();
+    Collections.sort(names);
+    return names;
+  }
+
   public boolean has(String name) {
     return fields.containsKey(name);
   }

@@ -61,9 +61,7 @@ public final class KvImport extends ClientCommand {
     if (arguments.isEmpty()) {
       return terminal.fail("Error! Missing DATA argument");
     }
-    if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
+    refuseSecondArgument(arguments);
     var bindings = new ImportedBindings(client, foreignChecks.text());
     try (Progress progress = terminal.progress();
         ImportData data = ImportData.of(arguments.get(0), terminal, progress)) {

@@ -72,7 +72,7 @@ final class LockRequests {
     if (response.status() != 200 && response.status() != 404) {
       throw response.unexpected();
     }
-    long answered = index(response.header("X-Consul-Index"));
+    long answered = Response.parseIndex(response.header("X-Consul-Index"));
     List<Pair> pairs = new ArrayList<>();
     if (response.status() == 200) {
       for (JsonObject entry : JsonObject.objectsOf(response.json())) {
@@ -88,14 +88,6 @@ final class LockRequests {
       response.close();
     }
     return new ReadResult(pairs, answered < index ? 0 : answered);
-  }
-
-  private static long index(String header) {
-    try {
-      return header.isEmpty() ? 0 : Long.parseUnsignedLong(header);
-    } catch (NumberFormatException e) {
-      throw new ClientError("the X-Consul-Index " + header + " is not a number");
-    }
   }
 
   /// Writes a key and locks it for a session.

@@ -76,9 +76,7 @@ public final class MigrateFollow extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (!arguments.isEmpty()) {
-      return terminal.fail("Too many arguments (expected 0, got " + arguments.size() + ")");
-    }
+    refuseArguments(arguments);
     if (from.text().isEmpty()) {
       return terminal.fail("Missing -from flag");
     }

@@ -80,9 +80,7 @@ public final class MigrateSwitch extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (!arguments.isEmpty()) {
-      return terminal.fail("Too many arguments (expected 0, got " + arguments.size() + ")");
-    }
+    refuseArguments(arguments);
     Duration limit = timeout.duration();
     if (!limit.isPositive()) {
       return terminal.fail("The -timeout must be positive");

@@ -1,6 +1,5 @@
 package org.consulkv.cli.operator;
 
-import java.util.Collections;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -63,7 +62,7 @@ public final class AutopilotState extends ClientCommand {
     list(text, "ReadReplicas:", state, "ReadReplicas");
     text.append("Servers:\n");
     JsonObject servers = state.object("Servers");
-    for (String id : sorted(servers)) {
+    for (String id : servers.sortedNames()) {
       server(text, id, servers.object(id));
     }
     text.setLength(text.length() - 1);
@@ -88,7 +87,7 @@ public final class AutopilotState extends ClientCommand {
     JsonObject meta = server.object("Meta");
     if (!meta.names().isEmpty()) {
       text.append("      Meta\n");
-      for (String name : sorted(meta)) {
+      for (String name : meta.sortedNames()) {
         line(text, "         " + Quoting.go(name) + ": ", Quoting.go(meta.text(name)));
       }
     }
@@ -111,11 +110,5 @@ public final class AutopilotState extends ClientCommand {
 
   private static String zero(String number) {
     return number.isEmpty() ? "0" : number;
-  }
-
-  private static List<String> sorted(JsonObject object) {
-    List<String> names = object.names();
-    Collections.sort(names);
-    return names;
   }
 }

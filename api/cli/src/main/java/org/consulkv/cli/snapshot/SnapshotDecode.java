@@ -40,13 +40,7 @@ public final class SnapshotDecode extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    if (arguments.isEmpty() || arguments.get(0).isEmpty()) {
-      return terminal.fail("Missing FILE argument");
-    }
-    if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
-    String file = arguments.get(0);
+    String file = fileArgument(arguments);
     List<String> omitted = new ArrayList<>();
     try {
       // The first pass verifies the file, so that nothing of a damaged one is printed.

@@ -46,13 +46,7 @@ public final class SnapshotInspect extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    if (arguments.isEmpty() || arguments.get(0).isEmpty()) {
-      return terminal.fail("Missing FILE argument");
-    }
-    if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
-    String file = arguments.get(0);
+    String file = fileArgument(arguments);
     SnapshotContents contents =
         new SnapshotContents(kvDetails.isOn(), (int) kvDepth.number(), kvFilter.text());
     JsonObject meta;

@@ -53,13 +53,7 @@ public final class SnapshotRestore extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (arguments.isEmpty() || arguments.get(0).isEmpty()) {
-      return terminal.fail("Missing FILE argument");
-    }
-    if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
-    String file = arguments.get(0);
+    String file = fileArgument(arguments);
     try (Progress progress = terminal.progress();
         FileInputStream in = new FileInputStream(file)) {
       boolean ofConsul = SnapshotFile.hasConsulFormat(file);

@@ -62,20 +62,14 @@ public final class SnapshotSave extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    if (arguments.isEmpty() || arguments.get(0).isEmpty()) {
-      return terminal.fail("Missing FILE argument");
-    }
-    if (arguments.size() > 1) {
-      return terminal.fail("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
+    String given = fileArgument(arguments);
     boolean forConsul = format.text().matches("consul(-1\\.[0-9]{1,2})?");
     if (!forConsul && !format.text().equals("native")) {
       return terminal.fail("Unknown format: " + format.text() + " (expected native or consul)");
     }
     Request request = client.get("/v1/snapshot");
-    Path file = Path.of(name(arguments.get(0), client));
-    Path unverified =
-        Path.of(arguments.get(0) + ".unverified." + Long.toHexString(System.nanoTime()));
+    Path file = Path.of(name(given, client));
+    Path unverified = Path.of(given + ".unverified." + Long.toHexString(System.nanoTime()));
     try (Progress progress = terminal.progress();
         Response response =
             send(forConsul ? request.param("format", format.text()) : request, progress)) {

@@ -62,7 +62,9 @@ public final class Watcher {
     String current = query.cursor(response);
     Object value = query.value(response);
     boolean wentBack =
-        query.isOrdered() && Long.compareUnsigned(parse(current), parse(previous)) < 0;
+        query.isOrdered()
+            && Long.compareUnsigned(Response.parseIndex(current), Response.parseIndex(previous))
+                < 0;
     cursor = wentBack ? "" : current;
     if (query.isEvents()) {
       if (current.equals(previous) && !previous.isEmpty()) {
@@ -80,14 +82,6 @@ public final class Watcher {
     }
     last = text;
     return handler.handle(current, value);
-  }
-
-  private static long parse(String index) {
-    try {
-      return index.isEmpty() ? 0 : Long.parseUnsignedLong(index);
-    } catch (NumberFormatException e) {
-      throw new ClientError("the X-Consul-Index " + index + " is not a number");
-    }
   }
 
   private void retryLater(ClientError error) throws InterruptedException {

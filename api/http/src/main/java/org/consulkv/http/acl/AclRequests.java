@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
-import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
@@ -110,10 +109,6 @@ final class AclRequests {
   }
 
   static void text(ApiRequest request, int status, String text) {
-    request.send(
-        request
-            .reply(status)
-            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body(text.getBytes(UTF_8)));
+    request.send(request.reply(status).plainText(text));
   }
 }

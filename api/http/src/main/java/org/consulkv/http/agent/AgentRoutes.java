@@ -164,11 +164,7 @@ public final class AgentRoutes {
     Optional<String> text = agent.metrics().prometheus();
     if (text.isEmpty()) {
       String off = "Prometheus is not enabled since its retention time is not positive";
-      request.send(
-          request
-              .reply(415)
-              .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-              .body(off.getBytes(UTF_8)));
+      request.send(request.reply(415).plainText(off));
     } else {
       request.follow(
           CompletableFuture.supplyAsync(() -> text.get() + PrometheusProcess.text(), mayBlock),
@@ -208,10 +204,7 @@ public final class AgentRoutes {
         new Readiness.Probe(request.capabilities().raft(), agent.awaitsInitialTokens()),
         readiness ->
             request.send(
-                request
-                    .reply(readiness.ready() ? 200 : 503)
-                    .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-                    .body(readiness.description().getBytes(UTF_8))));
+                request.reply(readiness.ready() ? 200 : 503).plainText(readiness.description())));
   }
 
   private void reload(ApiRequest request) {

@@ -1,11 +1,12 @@
 package org.consulkv.http.connect;
 
+import static org.consulkv.server.engine.error.ApiException.refuseUnless;
+
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.mesh.intention.IntentionBody;
 
 /// Checks and parameters that the endpoints of this package share.
@@ -39,14 +40,7 @@ final class ConnectRequests {
   }
 
   static String parameter(ApiRequest request, Parameter name) {
-    require(request.query().has(name), "required query parameter '" + name + "' not set");
+    refuseUnless(request.query().has(name), "required query parameter '" + name + "' not set");
     return request.query().first(name);
-  }
-
-  /// As in Consul, invalid requests to these endpoints have status 500.
-  static void require(boolean holds, String problem) {
-    if (!holds) {
-      throw new ApiException(ErrorKind.REFUSED, problem);
-    }
   }
 }

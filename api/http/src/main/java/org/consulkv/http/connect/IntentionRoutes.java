@@ -2,8 +2,8 @@ package org.consulkv.http.connect;
 
 import static org.consulkv.http.connect.ConnectRequests.destination;
 import static org.consulkv.http.connect.ConnectRequests.guarded;
-import static org.consulkv.http.connect.ConnectRequests.require;
 import static org.consulkv.http.connect.ConnectRequests.source;
+import static org.consulkv.server.engine.error.ApiException.refuseUnless;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import java.util.LinkedHashMap;
@@ -98,10 +98,10 @@ public final class IntentionRoutes {
 
   private void match(ApiRequest request) {
     String by = ConnectRequests.parameter(request, Parameter.BY);
-    require(
+    refuseUnless(
         by.equals("source") || by.equals("destination"),
         "'by' parameter must be one of 'source' or 'destination'");
-    require(
+    refuseUnless(
         request.query().has(Parameter.NAME_SERVICES), "required query parameter 'name' not set");
     var query = new IntentionReads.Matching(by.equals("source"), matchedServices(request));
     reading.answer(
@@ -113,7 +113,7 @@ public final class IntentionRoutes {
     for (String name : request.query().all(Parameter.NAME_SERVICES)) {
       services.put(name, IntentionBody.service("name", "", name));
     }
-    require(
+    refuseUnless(
         services.size() <= IntentionReads.MAX_MATCH_NAMES,
         "query parameter 'name' has more than " + IntentionReads.MAX_MATCH_NAMES + " values");
     return services;

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.util.Iterator;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
@@ -81,9 +82,7 @@ final class RequestDispatcher {
   private static boolean isHost(CharSequence text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      boolean alphanumeric =
-          (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-      if (!alphanumeric && "-._~:[]%!$&'()*+,;=".indexOf(c) < 0) {
+      if (!Ascii.isLetterOrDigit(c) && "-._~:[]%!$&'()*+,;=".indexOf(c) < 0) {
         return false;
       }
     }

@@ -94,7 +94,12 @@ public final class Response {
 
   /// A response with a plain text message.
   public static Response text(int status, String message) {
-    return of(status).header(CONTENT_TYPE, PLAIN_TEXT).body(message.getBytes(UTF_8));
+    return of(status).plainText(message);
+  }
+
+  /// Sets the body and its type.
+  public Response plainText(String text) {
+    return header(CONTENT_TYPE, PLAIN_TEXT).body(text.getBytes(UTF_8));
   }
 
   public Response header(HeaderName name, String value) {

@@ -1,6 +1,5 @@
 package org.consulkv.http.query;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.consulkv.server.format.json.JsonTypes.FLAG;
 import static org.consulkv.server.format.json.JsonTypes.INT32;
 import static org.consulkv.server.format.json.JsonTypes.INT64;
@@ -181,7 +180,9 @@ public final class QueryRoutes {
   /// A missing query has a response without the headers of a read, and at once.
   private void ifFound(
       ApiRequest request, List<PreparedQuery> found, Consumer<PreparedQuery> then) {
-    found.stream().findFirst().ifPresentOrElse(then, () -> plain(request, 404, NOT_FOUND));
+    found.stream()
+        .findFirst()
+        .ifPresentOrElse(then, () -> request.send(request.reply(404).plainText(NOT_FOUND)));
   }
 
   private void update(ApiRequest request) {
@@ -212,7 +213,7 @@ public final class QueryRoutes {
               source(request),
               request.effectiveToken());
     } catch (ApiException e) {
-      plain(request, 500, String.valueOf(e.getMessage()));
+      request.send(request.reply(500).plainText(String.valueOf(e.getMessage())));
       return;
     }
     var execute =
@@ -229,7 +230,7 @@ public final class QueryRoutes {
   private void answerExecuted(
       ApiRequest request, ReadOptions options, Optional<QueryResult> found) {
     if (found.isEmpty()) {
-      plain(request, 404, NOT_FOUND);
+      request.send(request.reply(404).plainText(NOT_FOUND));
       return;
     }
     QueryResult result = found.get();
@@ -294,13 +295,5 @@ public final class QueryRoutes {
     } catch (JsonDecodeException e) {
       throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
     }
-  }
-
-  private static void plain(ApiRequest request, int status, String text) {
-    request.send(
-        request
-            .reply(status)
-            .header(Response.CONTENT_TYPE, Response.PLAIN_TEXT)
-            .body(text.getBytes(UTF_8)));
   }
 }

@@ -2,6 +2,8 @@ package org.consulkv.http.request;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import org.consulkv.base.text.Ascii;
+
 /// Percent-encoding of URLs. Each character of a string stands for one byte (ISO 8859-1).
 final class PercentEncoding {
   /// Thrown if a `%` is not followed by two hexadecimal digits.
@@ -67,10 +69,7 @@ final class PercentEncoding {
   }
 
   private static boolean isPlain(char c) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || "-_.~$&+,/:;=@".indexOf(c) >= 0;
+    return Ascii.isLetterOrDigit(c) || "-_.~$&+,/:;=@".indexOf(c) >= 0;
   }
 
   /// The bytes of a string in which each character stands for one byte.

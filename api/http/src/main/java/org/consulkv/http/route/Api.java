@@ -1,7 +1,6 @@
 package org.consulkv.http.route;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
 import org.consulkv.base.text.Quoting;
@@ -92,6 +91,6 @@ public final class Api {
         error.getMessage() == null
             ? ""
             : Quoting.abbreviate(error.getMessage(), HttpLimits.MESSAGE_CHARS);
-    return reply.header(Response.CONTENT_TYPE, Response.PLAIN_TEXT).body(message.getBytes(UTF_8));
+    return reply.plainText(message);
   }
 }

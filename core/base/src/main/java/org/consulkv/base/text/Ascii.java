@@ -19,6 +19,10 @@ public final class Ascii {
     return shift(word, 'a', 'z', -CASE_DISTANCE);
   }
 
+  public static boolean isLetterOrDigit(int c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+  }
+
   /// Whether two words differ at most in case.
   public static boolean same(String one, String other) {
     return one.length() == other.length() && (one.equals(other) || startsWith(one, other));

@@ -2,6 +2,7 @@ package org.consulkv.server.discovery.catalog;
 
 import java.util.Map;
 import java.util.Optional;
+import org.consulkv.base.text.Ascii;
 
 /// Validates the metadata of services and nodes.
 public final class MetaValidator {
@@ -53,10 +54,6 @@ public final class MetaValidator {
   }
 
   private static boolean isAllowedInKeys(int c) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || c == '-'
-        || c == '_';
+    return Ascii.isLetterOrDigit(c) || c == '-' || c == '_';
   }
 }

@@ -19,6 +19,14 @@ public class ApiException extends RuntimeException {
     return new ApiException(ErrorKind.REFUSED, message);
   }
 
+  /// Throws [#refused] unless the condition holds. Consul reports invalid intentions, configuration
+  /// entries and other requests of the service mesh this way.
+  public static void refuseUnless(boolean holds, String problem) {
+    if (!holds) {
+      throw refused(problem);
+    }
+  }
+
   public ErrorKind kind() {
     return kind;
   }

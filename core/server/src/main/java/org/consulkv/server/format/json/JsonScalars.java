@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Base64;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.hcl.SyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +53,7 @@ final class JsonScalars {
   }
 
   private static boolean isDigitOrLineEnd(char c) {
-    return (c >= 'a' && c <= 'z')
-        || (c >= 'A' && c <= 'Z')
-        || (c >= '0' && c <= '9')
-        || "+/\r\n".indexOf(c) >= 0;
+    return Ascii.isLetterOrDigit(c) || "+/\r\n".indexOf(c) >= 0;
   }
 
   /// A duration in Go's notation, or a number of nanoseconds; null for null and an empty string.

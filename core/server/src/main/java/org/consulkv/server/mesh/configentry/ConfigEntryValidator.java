@@ -1,5 +1,6 @@
 package org.consulkv.server.mesh.configentry;
 
+import static org.consulkv.server.engine.error.ApiException.refuseUnless;
 import static org.consulkv.state.configentry.ConfigEntry.GLOBAL;
 import static org.consulkv.state.configentry.ConfigEntry.PROXY_DEFAULTS;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_RESOLVER;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
@@ -37,10 +37,10 @@ final class ConfigEntryValidator {
   /// @param entry normalised
   /// @throws ApiException if it breaks a rule of its kind
   static void check(String kind, String name, Fields entry) {
-    require(!name.isEmpty(), "Name is required");
+    refuseUnless(!name.isEmpty(), "Name is required");
     switch (kind) {
       case PROXY_DEFAULTS ->
-          require(
+          refuseUnless(
               name.equals(GLOBAL),
               String.format(
                   Locale.ROOT, "invalid name (\"%s\"), only \"%s\" is supported", name, GLOBAL));
@@ -60,7 +60,7 @@ final class ConfigEntryValidator {
       Fields match = routes.get(i).object("Match").object("HTTP");
       path(route + " ", match);
       boolean rewrites = !routes.get(i).object("Destination").text("PrefixRewrite").isEmpty();
-      require(
+      refuseUnless(
           !rewrites || match.has("PathExact") || match.has("PathPrefix"),
           route
               + " cannot make use of PrefixRewrite without configuring either PathExact or"
@@ -71,19 +71,20 @@ final class ConfigEntryValidator {
   private static void path(String where, Fields match) {
     for (String name : List.of("PathExact", "PathPrefix")) {
       String path = match.text(name);
-      require(
+      refuseUnless(
           path.isEmpty() || path.startsWith("/"),
           String.format(Locale.ROOT, "%s%s doesn't start with '/': \"%s\"", where, name, path));
     }
     long paths = Stream.of("PathExact", "PathPrefix", "PathRegex").filter(match::has).count();
-    require(
+    refuseUnless(
         paths <= 1,
         where + "should only contain at most one of PathExact, PathPrefix, or PathRegex");
     matchers(where + "Header", match.objects("Header"), "Present, Exact, Prefix, Suffix, or Regex");
     matchers(where + "QueryParam", match.objects("QueryParam"), "Present, Exact, or Regex");
     Set<String> methods = new HashSet<>();
     for (String method : match.texts("Methods")) {
-      require(methods.add(method), where + "Methods contains \"" + method + "\" more than once");
+      refuseUnless(
+          methods.add(method), where + "Methods contains \"" + method + "\" more than once");
     }
   }
 
@@ -91,8 +92,8 @@ final class ConfigEntryValidator {
     for (int i = 0; i < matchers.size(); i++) {
       Fields matcher = matchers.get(i);
       String where = list + "[" + i + "]";
-      require(!matcher.text("Name").isEmpty(), where + " missing required Name field");
-      require(
+      refuseUnless(!matcher.text("Name").isEmpty(), where + " missing required Name field");
+      refuseUnless(
           Stream.of("Present", "Exact", "Prefix", "Suffix", "Contains", "Regex")
                   .filter(matcher::has)
                   .count()
@@ -103,7 +104,7 @@ final class ConfigEntryValidator {
 
   /// Weights have two decimals.
   private static void splitter(String name, List<Fields> splits) {
-    require(!splits.isEmpty(), "no splits configured");
+    refuseUnless(!splits.isEmpty(), "no splits configured");
     long hundredths = 0;
     Set<String> destinations = new HashSet<>();
     for (Fields split : splits) {
@@ -112,13 +113,13 @@ final class ConfigEntryValidator {
               + Quoting.go(split.has("Service") ? split.text("Service") : name)
               + ", subset="
               + Quoting.go(split.text("ServiceSubset"));
-      require(
+      refuseUnless(
           destinations.add(destination), "split destination occurs more than once: " + destination);
       double weight = split.number("Weight");
-      require(weight >= 0 && weight <= 100, "a split's weight must be from 0 to 100");
+      refuseUnless(weight >= 0 && weight <= 100, "a split's weight must be from 0 to 100");
       hundredths += Math.round(weight * 100);
     }
-    require(
+    refuseUnless(
         hundredths == 10_000,
         String.format(
             Locale.ROOT, "the sum of all split weights must be 100, not %f", hundredths / 100.0));
@@ -127,7 +128,7 @@ final class ConfigEntryValidator {
   private static void resolver(Fields entry) {
     Fields subsets = entry.object("Subsets");
     for (String subset : subsets.fields().keySet()) {
-      require(
+      refuseUnless(
           SUBSET.matcher(subset).matches(),
           "Subset "
               + Quoting.go(subset)
@@ -138,45 +139,45 @@ final class ConfigEntryValidator {
       }
     }
     String byDefault = entry.text("DefaultSubset");
-    require(
+    refuseUnless(
         byDefault.isEmpty() || subsets.has(byDefault),
         String.format(Locale.ROOT, "DefaultSubset \"%s\" is not a valid subset", byDefault));
     if (entry.has("Redirect")) {
       Fields redirect = entry.object("Redirect");
-      require(!redirect.fields().isEmpty(), "Redirect is empty");
-      require(
+      refuseUnless(!redirect.fields().isEmpty(), "Redirect is empty");
+      refuseUnless(
           !redirect.has("ServiceSubset") || redirect.has("Service"),
           "Redirect.ServiceSubset defined without Redirect.Service");
-      require(
+      refuseUnless(
           entry.object("Failover").fields().isEmpty(), "Redirect and Failover cannot both be set");
     }
     Fields failover = entry.object("Failover");
     for (String subset : failover.fields().keySet()) {
       String where = "Bad Failover[\"" + subset + "\"]";
-      require(subset.equals("*") || subsets.has(subset), where + ": not a valid subset");
-      require(
+      refuseUnless(subset.equals("*") || subsets.has(subset), where + ": not a valid subset");
+      refuseUnless(
           !failover.object(subset).fields().isEmpty(),
           where + ": one of Service, ServiceSubset, Targets and Datacenters is required");
-      require(
+      refuseUnless(
           !failover.object(subset).has("Targets") || failover.object(subset).fields().size() == 1,
           where + ": Targets cannot be combined with Service, ServiceSubset or Datacenters");
-      require(
+      refuseUnless(
           !failover.object(subset).texts("Datacenters").contains(""),
           where + ".Datacenters: found empty datacenter");
     }
     String timeout = entry.text("ConnectTimeout");
-    require(
+    refuseUnless(
         !timeout.startsWith("-"),
         String.format(Locale.ROOT, "Bad ConnectTimeout '%s', must be >= 0", timeout));
     Fields balancer = entry.object("LoadBalancer");
     String policy = balancer.text("Policy");
-    require(
+    refuseUnless(
         BALANCERS.contains(policy),
         "LoadBalancer.Policy \""
             + policy
             + "\" is not supported; expected random, round_robin, least_request, ring_hash or"
             + " maglev");
-    require(
+    refuseUnless(
         !balancer.has("HashPolicies") || HASHING.contains(policy),
         "LoadBalancer.HashPolicies needs the policy ring_hash or maglev");
   }
@@ -186,21 +187,22 @@ final class ConfigEntryValidator {
     for (Fields listener : listeners) {
       String protocol = listener.text("Protocol");
       int port = (int) listener.number("Port");
-      require(ports.add(listener.number("Port")), "port " + port + " declared on two listeners");
-      require(
+      refuseUnless(
+          ports.add(listener.number("Port")), "port " + port + " declared on two listeners");
+      refuseUnless(
           PROTOCOLS.contains(protocol),
           String.format(
               Locale.ROOT,
               "protocol must be 'tcp', 'http', 'http2', or 'grpc'. '%s' is an unsupported protocol",
               protocol));
       List<Fields> services = listener.objects("Services");
-      require(!services.isEmpty(), "No service declared for listener with port " + port);
+      refuseUnless(!services.isEmpty(), "No service declared for listener with port " + port);
       boolean tcp = protocol.equals("tcp");
-      require(!tcp || services.size() == 1, "a tcp listener has one service: port " + port);
+      refuseUnless(!tcp || services.size() == 1, "a tcp listener has one service: port " + port);
       for (Fields service : services) {
-        require(
+        refuseUnless(
             !service.text("Name").isEmpty(), "Service name cannot be blank: listener port " + port);
-        require(
+        refuseUnless(
             !tcp || (!service.text("Name").equals("*") && service.objects("Hosts").isEmpty()),
             "a tcp listener takes neither hosts nor the service \"*\": port " + port);
       }
@@ -211,9 +213,9 @@ final class ConfigEntryValidator {
     Set<String> names = new TreeSet<>(FoldedName.ORDER);
     for (Fields service : services) {
       String name = service.text("Name");
-      require(!name.isEmpty(), "Service name cannot be blank.");
-      require(names.add(name), "Service \"" + name + "\" was specified more than once");
-      require(
+      refuseUnless(!name.isEmpty(), "Service name cannot be blank.");
+      refuseUnless(names.add(name), "Service \"" + name + "\" was specified more than once");
+      refuseUnless(
           service.has("CertFile") == service.has("KeyFile"),
           "Service \"" + name + "\" needs both CertFile and KeyFile, or neither");
     }
@@ -221,48 +223,42 @@ final class ConfigEntryValidator {
 
   /// A name like `web-*` would look like a pattern and match nothing.
   private static void requireWholeWildcard(String field, String name) {
-    require(
+    refuseUnless(
         name.equals("*") || !name.contains("*"),
         field + ": wildcard character '*' cannot be used with partial values");
   }
 
   private static void intentions(String destination, List<Fields> sources) {
     requireWholeWildcard("Name", destination);
-    require(!sources.isEmpty(), "At least one source is required");
+    refuseUnless(!sources.isEmpty(), "At least one source is required");
     Set<String> names = new TreeSet<>(FoldedName.ORDER);
     for (int i = 0; i < sources.size(); i++) {
       Fields source = sources.get(i);
       String where = "Sources[" + i + "]";
       String name = source.text("Name");
-      require(!name.isEmpty(), where + ".Name is required");
+      refuseUnless(!name.isEmpty(), where + ".Name is required");
       requireWholeWildcard(where + ".Name", name);
-      require(names.add(name), where + " defines \"" + name + "\" more than once");
-      require(source.text("Type").equals("consul"), where + ".Type must be 'consul'");
+      refuseUnless(names.add(name), where + " defines \"" + name + "\" more than once");
+      refuseUnless(source.text("Type").equals("consul"), where + ".Type must be 'consul'");
       List<Fields> permissions = source.objects("Permissions");
       if (permissions.isEmpty()) {
-        require(
+        refuseUnless(
             ACTIONS.contains(source.text("Action")),
             where + ".Action must be set to 'allow' or 'deny'");
       } else {
-        require(
+        refuseUnless(
             !source.has("Action"), where + ".Action must be omitted if Permissions are specified");
       }
       for (int p = 0; p < permissions.size(); p++) {
         String permission = where + ".Permissions[" + p + "]";
-        require(
+        refuseUnless(
             ACTIONS.contains(permissions.get(p).text("Action")),
             permission + ".Action must be set to 'allow' or 'deny'");
-        require(
+        refuseUnless(
             !permissions.get(p).object("HTTP").fields().isEmpty(),
             permission + ".HTTP is required");
         path(permission + ".HTTP ", permissions.get(p).object("HTTP"));
       }
-    }
-  }
-
-  private static void require(boolean holds, String problem) {
-    if (!holds) {
-      throw new ApiException(ErrorKind.REFUSED, problem);
     }
   }
 }

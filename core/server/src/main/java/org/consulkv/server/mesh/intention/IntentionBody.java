@@ -1,5 +1,7 @@
 package org.consulkv.server.mesh.intention;
 
+import static org.consulkv.server.engine.error.ApiException.refuseUnless;
+
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +29,8 @@ public record IntentionBody(String id, String destination, Fields source) {
   public static IntentionBody exact(byte[] bytes) {
     try {
       IntentionBody body = read(bytes);
-      require(!body.source.has(Intention.META), "Meta must not be specified");
-      require(body.id.isEmpty(), "ID must not be specified");
+      refuseUnless(!body.source.has(Intention.META), "Meta must not be specified");
+      refuseUnless(body.id.isEmpty(), "ID must not be specified");
       return body;
     } catch (JsonDecodeException e) {
       throw new ApiException(
@@ -40,13 +42,13 @@ public record IntentionBody(String id, String destination, Fields source) {
   public static IntentionBody legacy(byte[] bytes) {
     try {
       IntentionBody body = read(bytes);
-      require(!body.source.text("Name").isEmpty(), "SourceName must be set");
-      require(!body.destination.isEmpty(), "DestinationName must be set");
+      refuseUnless(!body.source.text("Name").isEmpty(), "SourceName must be set");
+      refuseUnless(!body.destination.isEmpty(), "DestinationName must be set");
       // "default/web" would be stored as a name that no certificate has.
-      require(
+      refuseUnless(
           !body.source.text("Name").contains("/") && !body.destination.contains("/"),
           "SourceName and DestinationName must not contain '/'");
-      require(
+      refuseUnless(
           !body.source.has("Permissions"),
           "Permissions must not be set when using the legacy APIs");
       return body;
@@ -64,9 +66,9 @@ public record IntentionBody(String id, String destination, Fields source) {
     }
     // Ignoring these would allow more than the author intended.
     for (String field : List.of("SourcePeer", "SourceSamenessGroup")) {
-      require(json.text(field).isEmpty(), field + " is not supported");
+      refuseUnless(json.text(field).isEmpty(), field + " is not supported");
     }
-    require(!json.has("JWT"), "JWT is not supported");
+    refuseUnless(!json.has("JWT"), "JWT is not supported");
     requireLength("Description", json.text("Description"), MAX_TEXT_BYTES);
     Fields source =
         Fields.NONE
@@ -99,23 +101,23 @@ public record IntentionBody(String id, String destination, Fields source) {
   /// @param side the prefix of field names in errors
   public static String service(String parameter, String side, String value) {
     int slash = value.indexOf('/');
-    require(
+    refuseUnless(
         slash == value.lastIndexOf('/'),
         parameter + " " + Quoting.go(value) + " is invalid: input can contain at most one '/'");
     requireDefault(side + "NS", value.substring(0, Math.max(slash, 0)));
     String name = value.substring(slash + 1);
-    require(!name.isEmpty(), "1 error occurred:\n\t* " + side + "Name is missing\n\n");
+    refuseUnless(!name.isEmpty(), "1 error occurred:\n\t* " + side + "Name is missing\n\n");
     return name;
   }
 
   /// @throws ApiException if a check names another type of source than the only one
   public static void requireSourceType(String type) {
-    require(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
+    refuseUnless(type.equals("consul"), "unsupported SourceType: " + Quoting.go(type));
   }
 
   /// @throws ApiException if a field names another namespace or partition than the only one
   public static void requireDefault(String field, String namespace) {
-    require(
+    refuseUnless(
         namespace.isEmpty() || namespace.equals(Intention.NAMESPACE),
         "Invalid "
             + field
@@ -124,15 +126,8 @@ public record IntentionBody(String id, String destination, Fields source) {
             + ": Namespaces is a Consul Enterprise feature");
   }
 
-  /// As in Consul, invalid intentions have status 500.
-  static void require(boolean holds, String problem) {
-    if (!holds) {
-      throw new ApiException(ErrorKind.REFUSED, problem);
-    }
-  }
-
   private static void requireLength(String field, String text, int maxBytes) {
-    require(
+    refuseUnless(
         text.getBytes(StandardCharsets.UTF_8).length <= maxBytes,
         field + " exceeds maximum length " + maxBytes);
   }

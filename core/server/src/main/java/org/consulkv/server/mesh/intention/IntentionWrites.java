@@ -1,5 +1,6 @@
 package org.consulkv.server.mesh.intention;
 
+import static org.consulkv.server.engine.error.ApiException.refuseUnless;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_INTENTIONS;
 
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ public final class IntentionWrites {
 
     @Override
     public CompletableFuture<String> run(Context context) {
-      IntentionBody.require(body.id().isEmpty(), "ID must be empty when creating a new intention");
+      refuseUnless(body.id().isEmpty(), "ID must be empty when creating a new intention");
       String id = context.random().uuid().toString();
       String now = now(context);
       return change(
@@ -151,7 +152,7 @@ public final class IntentionWrites {
     @Override
     public CompletableFuture<Void> run(Context context) {
       Intention before = stored(context, this);
-      IntentionBody.require(
+      refuseUnless(
           FoldedName.same(body.destination(), before.destination()),
           "DestinationName of an existing intention cannot be changed");
       Fields after =
