@@ -2,9 +2,11 @@ package org.consulkv.rpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
@@ -58,10 +60,17 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   private final Optional<RpcTls> tls;
   private final RpcLimits limits;
   private final Turns streams;
+  private final @Nullable EventLoopGroup streamLoops;
+  private boolean moving;
   private @Nullable Future<?> timeout;
 
   private ConnectionProtocolDetector(
-      RpcMethods methods, Optional<RpcTls> tls, RpcLimits limits, Turns streams) {
+      RpcMethods methods,
+      Optional<RpcTls> tls,
+      RpcLimits limits,
+      Turns streams,
+      @Nullable EventLoopGroup streamLoops) {
+    this.streamLoops = streamLoops;
     this.tls = tls;
     this.methods = methods;
     this.limits = limits;
@@ -71,12 +80,14 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   /// Installs the handlers of a new connection.
   ///
   /// @param streams one permit per stream that may be open
+  /// @param streamLoops null to leave a stream on the loop that has accepted it
   static void accept(
       ChannelPipeline pipeline,
       RpcMethods methods,
       Optional<RpcTls> tls,
       RpcLimits limits,
-      Turns streams) {
+      Turns streams,
+      @Nullable EventLoopGroup streamLoops) {
     pipeline.addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     if (methods.otherProtocol().orElse(null) instanceof ForeignProtocol other) {
       pipeline.addLast(
@@ -85,7 +96,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
     }
     tls.ifPresent(encryption ->
         pipeline.addLast(new OptionalTlsHandler(encryption, limits.handshakeTimeout())));
-    pipeline.addLast(new ConnectionProtocolDetector(methods, tls, limits, streams));
+    pipeline.addLast(new ConnectionProtocolDetector(methods, tls, limits, streams, streamLoops));
   }
 
   @Override
@@ -135,7 +146,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (in.readableBytes() < PREFACE_BYTES) {
+    if (moving || in.readableBytes() < PREFACE_BYTES) {
       return;
     }
     int magic = in.readInt();
@@ -160,7 +171,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
               new CallFrameCodec(),
               new ServerCallHandler(methods, limits, caller, peer, CallMemory.PROCESS));
       case Frame.STREAM ->
-          serve(
+          serveOnStreamLoop(
               context,
               new FrameDecoder(HEADER_BYTES + 2 * Frame.CHUNK, 4, MemoryBudget.INPUT),
               new ServerStreamHandler(methods, streams, caller, peer));
@@ -216,6 +227,39 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
                 ANONYMOUS_CONNECTION_SECONDS,
                 TimeUnit.SECONDS);
     var _ = channel.closeFuture().addListener(_ -> end.cancel(false));
+  }
+
+  /// Moves the connection to another event loop first. A stream keeps its loop busy with
+  /// encryption, which would delay the calls of all agents, and those of Raft.
+  private void serveOnStreamLoop(ChannelHandlerContext context, ChannelHandler... handlers) {
+    EventLoopGroup loops = streamLoops;
+    if (loops == null) {
+      serve(context, handlers);
+      return;
+    }
+    Channel channel = context.channel();
+    moving = true;
+    cancelTimeout();
+    channel.config().setAutoRead(false);
+    context.pipeline().remove(ReadTimeoutHandler.class);
+    ChannelFutureListener resume =
+        registered -> {
+          if (registered.isSuccess() && !context.isRemoved()) {
+            context
+                .pipeline()
+                .addFirst(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            channel.config().setAutoRead(true);
+            serve(context, handlers);
+          }
+        };
+    var _ =
+        channel
+            .deregister()
+            .addListener(_ -> {
+              if (channel.isOpen()) {
+                var _ = loops.register(channel).addListener(resume);
+              }
+            });
   }
 
   private void serve(ChannelHandlerContext context, ChannelHandler... handlers) {

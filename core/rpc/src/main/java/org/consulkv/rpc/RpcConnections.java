@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe. Responses complete on the event loop of the connection.
 public final class RpcConnections implements RpcClient {
+  /// A longer request would delay the short ones behind it by more than a few milliseconds.
+  private static final int LARGE_REQUEST_BYTES = 64 << 10;
+
   private final EventLoopGroup loops;
   private final boolean ownsLoops;
   private final Supplier<Optional<RpcTls>> tls;
@@ -34,6 +37,7 @@ public final class RpcConnections implements RpcClient {
   private final Predicate<InetSocketAddress> reachable;
   private final Map<Peer, RpcConnection> connections = new ConcurrentHashMap<>();
   private volatile boolean closed;
+  private volatile boolean separatesLargeRequests;
 
   private RpcConnections(
       EventLoopGroup loops,
@@ -76,6 +80,13 @@ public final class RpcConnections implements RpcClient {
     return new RpcConnections(loops, false, tls, limits, _ -> true);
   }
 
+  /// Sends large requests over a second connection to each agent, so that they do not delay others,
+  /// which may therefore overtake them. For a client agent, whose calls are those of many clients.
+  public RpcConnections separatingLargeRequests() {
+    separatesLargeRequests = true;
+    return this;
+  }
+
   @Override
   public RpcClient in(String datacenter) {
     return new InDatacenter(this, datacenter);
@@ -84,7 +95,11 @@ public final class RpcConnections implements RpcClient {
   /// Destination of a connection.
   ///
   /// @param datacenter the datacenter that the certificate must name; empty for this agent's own
-  private record Peer(InetSocketAddress address, String datacenter) {}
+  private record Peer(InetSocketAddress address, String datacenter, boolean forLargeRequests) {
+    Peer(InetSocketAddress address, String datacenter) {
+      this(address, datacenter, false);
+    }
+  }
 
   /// Calls servers of another datacenter on the same event loops.
   private record InDatacenter(RpcConnections all, String datacenter) implements RpcClient {
@@ -126,7 +141,8 @@ public final class RpcConnections implements RpcClient {
     } else if (!reachable.test(to)) {
       call.fail(Reason.UNREACHABLE, "the link is cut");
     } else {
-      connectionTo(peer).send(call, timeout);
+      boolean large = separatesLargeRequests && request.length() > LARGE_REQUEST_BYTES;
+      connectionTo(large ? new Peer(to, peer.datacenter(), true) : peer).send(call, timeout);
     }
     return call;
   }

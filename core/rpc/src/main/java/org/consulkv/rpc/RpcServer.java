@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,11 +42,11 @@ public final class RpcServer implements AutoCloseable {
   /// Time for callers to close their connections.
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  private final EventLoopGroup loops;
+  private final List<EventLoopGroup> loops;
   private final Channel listening;
   private final ChannelGroup connections;
 
-  private RpcServer(EventLoopGroup loops, Channel listening, ChannelGroup connections) {
+  private RpcServer(List<EventLoopGroup> loops, Channel listening, ChannelGroup connections) {
     this.loops = loops;
     this.listening = listening;
     this.connections = connections;
@@ -61,6 +62,9 @@ public final class RpcServer implements AutoCloseable {
     EventLoopGroup loops =
         SocketTransport.best()
             .loops("rpc-server", Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4));
+    EventLoopGroup streamLoops =
+        SocketTransport.best()
+            .loops("rpc-stream", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 2));
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     Turns streams = ServerStreamHandler.slots(limits.streams());
     AtomicInteger open = new AtomicInteger();
@@ -84,13 +88,14 @@ public final class RpcServer implements AutoCloseable {
                     connections.add(channel);
                     methods.connectionAccepted();
                     ConnectionProtocolDetector.accept(
-                        channel.pipeline(), methods, tls.get(), limits, streams);
+                        channel.pipeline(), methods, tls.get(), limits, streams, streamLoops);
                   }
                 })
             .bind(bind)
             .awaitUninterruptibly();
     if (!binding.isSuccess()) {
       var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      var _ = streamLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw new IOException(
           String.format(
               Locale.ROOT,
@@ -100,7 +105,7 @@ public final class RpcServer implements AutoCloseable {
               binding.cause().getMessage()),
           binding.cause());
     }
-    return new RpcServer(loops, binding.channel(), connections);
+    return new RpcServer(List.of(loops, streamLoops), binding.channel(), connections);
   }
 
   private static boolean admit(ConnectionsByAddress callers, Channel channel) {
@@ -144,7 +149,11 @@ public final class RpcServer implements AutoCloseable {
     }
     boolean _ = connections.newCloseFuture().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
     var _ = connections.close().awaitUninterruptibly();
-    var _ =
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+    for (EventLoopGroup group : loops) {
+      var _ =
+          group
+              .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+              .awaitUninterruptibly(2, TimeUnit.SECONDS);
+    }
   }
 }

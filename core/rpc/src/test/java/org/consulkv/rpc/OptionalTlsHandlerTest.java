@@ -62,7 +62,8 @@ class OptionalTlsHandlerTest {
         methods,
         Optional.of(tls),
         RpcLimits.DEFAULT,
-        ServerStreamHandler.slots(1));
+        ServerStreamHandler.slots(1),
+        null);
     return connection;
   }
 

@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.AfterEach;
@@ -264,5 +266,21 @@ class RpcConnectionsTest {
     } catch (InterruptedException | TimeoutException e) {
       throw new AssertionError(e);
     }
+  }
+
+  @Test
+  void sendsLargeRequestsOverAConnectionOfTheirOwnIfAskedTo() {
+    methods.on(
+        "address", _ -> CompletableFuture.completedFuture(Bytes.utf8(RpcPeer.current().address())));
+    Function<Integer, Bytes> sender =
+        length ->
+            client.call(server.address(), "address", Bytes.owning(new byte[length]), LONG).join();
+    Bytes usual = sender.apply(1);
+    assertThat(sender.apply(100_000)).isEqualTo(usual);
+
+    var _ = client.separatingLargeRequests();
+
+    assertThat(sender.apply(1)).isEqualTo(usual);
+    assertThat(sender.apply(100_000)).isNotEqualTo(usual).isEqualTo(sender.apply(200_000));
   }
 }

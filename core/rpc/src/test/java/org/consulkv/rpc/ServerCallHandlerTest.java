@@ -42,7 +42,8 @@ class ServerCallHandlerTest {
         methods,
         Optional.empty(),
         RpcLimits.DEFAULT,
-        ServerStreamHandler.slots(1));
+        ServerStreamHandler.slots(1),
+        null);
     ByteBuf malformed = Unpooled.buffer().writeInt(1).writeByte(Frame.REQUEST);
 
     connection.writeInbound(
@@ -68,7 +69,8 @@ class ServerCallHandlerTest {
         methods,
         Optional.empty(),
         RpcLimits.DEFAULT,
-        ServerStreamHandler.slots(1));
+        ServerStreamHandler.slots(1),
+        null);
 
     connection.writeInbound(Unpooled.wrappedBuffer(Frame.preface(Frame.CALLS), call(1, "")));
 

@@ -26,7 +26,8 @@ class ServerStreamHandlerTest {
         methods,
         Optional.empty(),
         RpcLimits.DEFAULT,
-        ServerStreamHandler.slots(1));
+        ServerStreamHandler.slots(1),
+        null);
     connection.writeInbound(Frame.preface(Frame.STREAM));
   }
 

@@ -14,13 +14,18 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -244,5 +249,52 @@ class StreamCallTest {
 
   private InputStream exchange(String method, byte[] request) throws IOException {
     return client.exchange(server.address(), method, new ByteArrayInputStream(request));
+  }
+
+  @Test
+  void continuesWhileTheLoopsOfCallsAreBusy() throws IOException {
+    var released = new CompletableFuture<Bytes>();
+    var loops = new ConcurrentHashMap<Thread, Boolean>();
+    methods.on(
+        "hold",
+        _ -> {
+          loops.put(Thread.currentThread(), true);
+          return CompletableFuture.completedFuture(released.join());
+        });
+    var begun = new CompletableFuture<Boolean>();
+    var held = new CompletableFuture<Boolean>();
+    methods.onStream(
+        "late",
+        (_, out) -> {
+          out.write(1);
+          begun.complete(true);
+          var _ = held.join();
+          out.write(2);
+        });
+    int count = Math.min(Runtime.getRuntime().availableProcessors(), 4);
+    List<RpcConnections> callers =
+        Stream.generate(
+                () -> RpcConnections.start("rpc-client", Optional::empty, RpcLimits.DEFAULT))
+            .limit(count)
+            .toList();
+
+    // They connect first, because one of the loops accepts the connections.
+    methods.on("ping", CompletableFuture::completedFuture);
+    callers.forEach(
+        caller -> caller.call(server.address(), "ping", Bytes.EMPTY, Duration.ofMinutes(1)).join());
+
+    try (InputStream answer = exchange("late", new byte[0])) {
+      var _ = begun.join();
+      callers.forEach(caller -> {
+        var _ = caller.call(server.address(), "hold", Bytes.EMPTY, Duration.ofMinutes(1));
+      });
+      Await.until(() -> loops.keySet().stream().count() == count);
+      held.complete(true);
+
+      assertThat(answer.readAllBytes()).containsExactly(1, 2);
+    } finally {
+      released.complete(Bytes.EMPTY);
+      callers.forEach(RpcConnections::close);
+    }
   }
 }

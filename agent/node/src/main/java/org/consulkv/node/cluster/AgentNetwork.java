@@ -35,7 +35,8 @@ public interface AgentNetwork {
 
         @Override
         public RpcClient client(Supplier<Optional<RpcTls>> tls) {
-          return RpcConnections.start("rpc-client", tls, RpcLimits.DEFAULT);
+          return RpcConnections.start("rpc-client", tls, RpcLimits.DEFAULT)
+              .separatingLargeRequests();
         }
       };
 

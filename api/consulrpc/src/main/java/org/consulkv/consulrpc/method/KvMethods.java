@@ -140,9 +140,20 @@ final class KvMethods {
           TxnCommand transaction = transaction(call, body);
           long startNanos = System.nanoTime();
           // One that was rolled back has `Errors`, and is no failure.
-          return call.answer(
-                  call.run(new TxnOperations.Run(call.capabilities().transactions(), transaction)),
-                  TxnJson::written)
+          var outcome =
+              call.run(new TxnOperations.Run(call.capabilities().transactions(), transaction));
+          return call.answer(outcome, TxnJson::written)
+              .exceptionallyCompose(failure ->
+                  CompletableFuture.failedFuture(
+                      !transaction.readOnly()
+                              && !outcome.isCompletedExceptionally()
+                              && outcome.join().isCommitted()
+                          ? new ApiException(
+                              ErrorKind.UNKNOWN_OUTCOME,
+                              "the transaction was applied, but its results cannot be sent: read"
+                                  + " less in a transaction that writes",
+                              failure)
+                          : failure))
               .thenApply(answer -> {
                 if (transaction.readOnly()) {
                   readTime.record(System.nanoTime() - startNanos);

@@ -23,7 +23,7 @@ final class ChargedBody implements Response.LongBody {
 
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    body.writeTo(new ToClient(out));
+    body.writeTo(new ToClient(new YieldingOutput(out)));
   }
 
   @Override
@@ -39,7 +39,6 @@ final class ChargedBody implements Response.LongBody {
   private final class ToClient extends OutputStream {
     private final OutputStream out;
     private final Runnable interrupt = Thread.currentThread()::interrupt;
-    private int sinceYield;
 
     ToClient(OutputStream out) {
       this.out = out;
@@ -57,7 +56,6 @@ final class ChargedBody implements Response.LongBody {
       }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
     private void writePiece(byte[] bytes, int offset, int length) throws IOException {
       if (!charge.beginWait(interrupt)) {
         throw closed();
@@ -70,11 +68,6 @@ final class ChargedBody implements Response.LongBody {
       }
       if (!open) {
         throw closed();
-      }
-      sinceYield += length;
-      if (sinceYield >= HttpLimits.PIECE_BYTES) {
-        sinceYield = 0;
-        Thread.yield();
       }
     }
   }

@@ -11,6 +11,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -175,6 +176,10 @@ public final class HttpListener implements AutoCloseable {
             .group(loops)
             .channel(type)
             .option(ChannelOption.SO_BACKLOG, HttpLimits.BACKLOG)
+            // By default, a client would wait one round of a busy loop for every 16 before it.
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(HttpLimits.BACKLOG))
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(new ConnectionInitializer(secure));
     if (tcp) {

@@ -48,10 +48,12 @@ class GreedyTokenTest {
   /// Twice the time after which the leader ends a session that is not renewed.
   private static final Duration LOAD_TIME = Duration.ofSeconds(40);
 
-  private static final long ALLOWED_MILLIS = Integer.getInteger("faults.answer_millis", 1000);
+  /// The short form shares its machine, and its agents run without the optimizing compiler.
+  private static final long ALLOWED_MILLIS =
+      Integer.getInteger("faults.answer_millis", LoadedServer.LONG ? 1000 : 3000);
 
   /// Requests that are costly themselves, and need that time after their wait.
-  private static final Set<String> COSTLY_KINDS = Set.of("long query", "costly write");
+  private static final Set<String> COSTLY_KINDS = Set.of("long query", "costly write", "sync");
 
   private static final int TREE_KEYS = 2_000;
   private static final String LARGE_VALUE = "x".repeat(400_000);

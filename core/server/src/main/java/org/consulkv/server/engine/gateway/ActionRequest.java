@@ -32,7 +32,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request.Translated
     // The executor may be the event loop of a server's connection, where the parsing of a large
     // policy would delay heartbeats.
     CompletableFuture<R> outcome =
-        hasWaited && !action.isQuery() && freshness != null
+        hasWaited && !action.isQuery() && freshness != null && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
                 .thenComposeAsync(action::run, Thread::startVirtualThread)
             : action.run(context);
