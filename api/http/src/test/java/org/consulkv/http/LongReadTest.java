@@ -78,7 +78,7 @@ class LongReadTest {
         "[{'KV':{'Verb':'get-tree','Key':'k/'}},{'KV':{'Verb':'set','Key':'mine'}}]"
             .replace('\'', '"');
     long index = agents.leader.index();
-    var full = OutputBudget.PROCESS.charge(2 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE);
+    var full = OutputBudget.PROCESS.charge(4 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE);
     try (RawClient client = agents.toClientAgent()) {
       assertThat(client.get("/v1/kv/k/?recurse").answer().status()).isEqualTo(503);
       assertThat(client.put("/v1/txn", txn).answer().status()).isEqualTo(503);

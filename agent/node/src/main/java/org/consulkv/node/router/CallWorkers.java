@@ -1,25 +1,45 @@
 package org.consulkv.node.router;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the parts of calls whose time grows with the state or the request. They use at most half of
 /// the processors, and neither a network thread nor a thread of the log. Tasks must not block.
-/// Callers take turns; the limits of their connections bound the tasks.
+/// Callers take turns. The first step of a call has a bounded wait ([#start]). Later steps are
+/// never refused, because a write may have been made; the limits on open calls bound their number.
 ///
 /// Threading: thread-safe.
 public final class CallWorkers {
+  private static final int MAX_WAITING = 4096;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
   private static final Turns TURNS =
-      Turns.forWork(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), QueueLimits.NONE);
+      Turns.forWork(
+          Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+          QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("long calls")));
   private static final Executor SHARED = of(CallerId.SYSTEM);
 
   private CallWorkers() {}
 
-  /// Returns the executor for the turns of a caller.
+  /// Runs the first step of a call in its caller's turn. The result fails with an [Overload] error
+  /// if the queue is full or the wait is too long; the step has not run then.
+  public static <T extends @Nullable Object> CompletableFuture<T> start(
+      CallerId caller, Supplier<T> step) {
+    // A copy, because cancelling the call must not free the slot of a step that continues.
+    return TURNS
+        .run(caller, () -> CompletableFuture.supplyAsync(step, Thread::startVirtualThread))
+        .copy();
+  }
+
+  /// Returns the executor for the later steps of a caller's calls.
   public static Executor of(CallerId caller) {
     return TURNS.executor(caller, Thread::startVirtualThread);
   }

@@ -3,6 +3,7 @@ package org.consulkv.node.router;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -18,7 +19,10 @@ abstract class RetryingCall<T> {
   final RoutedCall routedCall;
   final CompletableFuture<T> result = new CompletableFuture<>();
   private int attempts;
-  private boolean hasWaitingPlace;
+
+  /// The caller whose waiting place this call holds; null if it has none.
+  private @Nullable CallerId waitingAs;
+
   private volatile @Nullable CompletableFuture<Bytes> call;
 
   RetryingCall(Router router, RoutedCall routedCall) {
@@ -111,12 +115,13 @@ abstract class RetryingCall<T> {
 
   /// Retries after a pause, or fails if the time is up.
   void retryOrFail(String message, ErrorKind kind, @Nullable Throwable cause) {
-    if (!hasWaitingPlace) {
-      if (!router.reserveWaitingPlace(isRemote())) {
+    if (waitingAs == null) {
+      CallerId caller = routedCall.caller().get();
+      if (!router.waitingPlaces(isRemote()).tryReserve(caller, 1)) {
         fail(ErrorKind.OVERLOADED, "too many requests are held already; try again later", cause);
         return;
       }
-      hasWaitingPlace = true;
+      waitingAs = caller;
     }
     boolean scheduled =
         router.retryAfterPause(
@@ -141,9 +146,9 @@ abstract class RetryingCall<T> {
   }
 
   void leaveWaitingPlace() {
-    if (hasWaitingPlace) {
-      hasWaitingPlace = false;
-      router.releaseWaitingPlace(isRemote());
+    if (waitingAs != null) {
+      router.waitingPlaces(isRemote()).release(waitingAs, 1);
+      waitingAs = null;
     }
   }
 }

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.node.cache.AgentCache;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cache.CacheLimits;
@@ -46,11 +47,11 @@ public final class Router implements AutoCloseable {
   private final Counter remoteCalls;
   private final CacheCounters cacheCounters;
   private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final Account waiting;
 
   /// Counted separately, so that requests for a datacenter that is down cannot exhaust the limit
   /// for local ones.
-  private final AtomicInteger waitingForRemote = new AtomicInteger();
+  private final Account waitingForRemote;
 
   private final List<AgentCache<?>> caches = new ArrayList<>();
   private Scheduled nextRebalance;
@@ -79,6 +80,8 @@ public final class Router implements AutoCloseable {
     this.rateLimiter = rateLimiter;
     this.remoteCalls = remoteCalls;
     this.cacheCounters = cacheCounters;
+    waiting = Account.ofSlots(config.maxWaiting());
+    waitingForRemote = Account.ofSlots(config.maxWaiting());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
   }
 
@@ -184,8 +187,8 @@ public final class Router implements AutoCloseable {
   /// Holds a request that failed because there is no leader, and runs the step after a pause.
   ///
   /// @return false if `rpc_hold_timeout` has passed, or too many requests are waiting
-  public boolean hold(long sinceNanos, Runnable step) {
-    if (!reserveWaitingPlace(false)) {
+  public boolean hold(CallerId caller, long sinceNanos, Runnable step) {
+    if (!waiting.tryReserve(caller, 1)) {
       return false;
     }
     boolean scheduled =
@@ -193,11 +196,11 @@ public final class Router implements AutoCloseable {
             leaderPause(),
             sinceNanos,
             () -> {
-              releaseWaitingPlace(false);
+              waiting.release(caller, 1);
               step.run();
             });
     if (!scheduled) {
-      releaseWaitingPlace(false);
+      waiting.release(caller, 1);
     }
     return scheduled;
   }
@@ -207,19 +210,9 @@ public final class Router implements AutoCloseable {
     return new Destination.Datacenter(config.datacenter());
   }
 
-  /// Reserves a place for a waiting request. Returns false if too many are waiting.
-  ///
-  /// @param remote whether it is for another datacenter
-  boolean reserveWaitingPlace(boolean remote) {
-    if ((remote ? waitingForRemote : waiting).incrementAndGet() > config.maxWaiting()) {
-      releaseWaitingPlace(remote);
-      return false;
-    }
-    return true;
-  }
-
-  void releaseWaitingPlace(boolean remote) {
-    (remote ? waitingForRemote : waiting).decrementAndGet();
+  /// The places of the requests that wait for this datacenter, or for all others.
+  Account waitingPlaces(boolean remote) {
+    return remote ? waitingForRemote : waiting;
   }
 
   boolean isRemote(String datacenter) {
@@ -228,7 +221,7 @@ public final class Router implements AutoCloseable {
 
   /// The pause of a server that waits for a leader.
   Duration leaderPause() {
-    return LeaderRetryPause.of(waiting.get());
+    return LeaderRetryPause.of((int) waiting.usedBytes());
   }
 
   /// The pause of an agent that waits for a server. It grows with each attempt and with the

@@ -155,7 +155,9 @@ public final class CatalogRpcHandler {
         ? change(arrival, peer, request)
         : gateway
             .read(arrival, new SyncReads.MayWrite(), QueryOptions.DEFAULT)
-            .thenComposeAsync(_ -> change(arrival, peer, request), CallWorkers.of(peer));
+            .thenCompose(
+                _ -> CallWorkers.start(arrival.callerId(), () -> change(arrival, peer, request)))
+            .thenCompose(Function.identity());
   }
 
   private CompletableFuture<Bytes> change(Envelope arrival, RpcPeer peer, CatalogChange request) {

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -21,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RouterTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId OTHER = CallerId.ofToken("other");
   private final FakeCluster cluster = new FakeCluster();
   private final Router router = cluster.router(1, 100);
 
@@ -42,7 +46,7 @@ class RouterTest {
 
   @Test
   void keepsPlacesForThisDatacenterWhileAnotherIsDown() {
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 88; i++) {
       assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isNotDone();
     }
     assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isCompletedExceptionally();
@@ -220,6 +224,25 @@ class RouterTest {
     }
 
     assertThat(answered).hasSize(3);
+  }
+
+  @Test
+  void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
+    assertThat(IntStream.range(0, 100).filter(_ -> !router.toLeader(callOf(GREEDY)).isDone()))
+        .hasSize(88);
+    assertThat(router.hold(GREEDY, router.nanos(), () -> {})).isFalse();
+
+    CompletableFuture<Optional<Bytes>> other = router.toLeader(callOf(OTHER));
+    cluster.leads = true;
+    cluster.time.advance(Duration.ofSeconds(2));
+
+    assertThat(other).isCompletedWithValue(Optional.empty());
+    assertThat(router.waitingPlaces(false).usedBytes()).isZero();
+  }
+
+  private RoutedCall callOf(CallerId caller) {
+    return new RoutedCall(
+        "api", Bytes.EMPTY, false, Duration.ofMinutes(1), router.nanos(), _ -> false, () -> caller);
   }
 
   private static FakeCluster threeServers() {

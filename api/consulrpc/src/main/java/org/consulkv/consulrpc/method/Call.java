@@ -77,7 +77,13 @@ final class Call extends CallRequest implements Admission {
   /// Returns the encoded reply, which fails with an [RpcException].
   RunningCall start() {
     if (isLong()) {
-      workers().execute(() -> attempt(this::begin));
+      failWith(
+          CallWorkers.start(
+              address(),
+              () -> {
+                attempt(this::begin);
+                return true;
+              }));
     } else {
       boolean urgent = method.isForOperators() || method.name.equals("Session.Renew");
       failWith(
@@ -216,7 +222,7 @@ final class Call extends CallRequest implements Admission {
     }
   }
 
-  private CallerId address() {
+  CallerId address() {
     return CallerId.ofAddress(sent.agent().ip());
   }
 

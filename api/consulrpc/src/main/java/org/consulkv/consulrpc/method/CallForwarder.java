@@ -155,7 +155,7 @@ final class CallForwarder implements Forward {
   @Override
   public boolean retry(Runnable here) {
     return !call.sent.onlyLeader()
-        && router.hold(sinceNanos, () -> call.loop.execute(() -> toLeader(here)));
+        && router.hold(call.address(), sinceNanos, () -> call.loop.execute(() -> toLeader(here)));
   }
 
   private void sendToLeader(long startNanos, boolean waits, Runnable here) {
@@ -199,7 +199,8 @@ final class CallForwarder implements Forward {
         !call.method.writes,
         call.blocks() ? timeout.plus(call.methods.waits.longest(call.maxWait())) : timeout,
         startNanos,
-        _ -> immediate);
+        _ -> immediate,
+        call::address);
   }
 
   /// A write is not cancelled, because it may have been executed.

@@ -6,12 +6,12 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.transport.Snapshots;
 import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.node.router.LengthPrefixed;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.node.takeover.ConsulCalls;
@@ -46,8 +46,8 @@ final class SnapshotMethod implements Snapshots {
   private static final int MAX_RELAYS = 8;
 
   private final Methods methods;
-  private final Semaphore toLeader = new Semaphore(MAX_RELAYS);
-  private final Semaphore toOthers = new Semaphore(MAX_RELAYS);
+  private final Account toLeader = Account.ofSlots(MAX_RELAYS);
+  private final Account toOthers = Account.ofSlots(MAX_RELAYS);
 
   SnapshotMethod(Methods methods) {
     this.methods = methods;
@@ -206,8 +206,9 @@ final class SnapshotMethod implements Snapshots {
           LengthPrefixed.of(
               ConsulCalls.SNAPSHOT.encodeRequest(CallForwarder.next(sent, datacenter, isLeader)));
       InputStream known = new ByteArrayInputStream(head.shared());
-      Semaphore relays = isLeader ? toLeader : toOthers;
-      if (!relays.tryAcquire()) {
+      CallerId caller = CallerId.ofAddress(sent.agent().ip());
+      Account relays = isLeader ? toLeader : toOthers;
+      if (!relays.tryReserve(caller, 1)) {
         throw new ApiException(
             ErrorKind.TOO_MANY_REQUESTS, "too many snapshots are in progress; try again later");
       }
@@ -228,7 +229,7 @@ final class SnapshotMethod implements Snapshots {
       } catch (ApiException failure) {
         throw ErrorTexts.toRpc(CallForwarder.explained(failure, datacenter, methods));
       } finally {
-        relays.release();
+        relays.release(caller, 1);
       }
     }
   }

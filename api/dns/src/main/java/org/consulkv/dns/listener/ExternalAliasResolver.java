@@ -11,6 +11,7 @@ import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.recursion.Recursor;
+import org.consulkv.limits.caller.CallerId;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
@@ -44,23 +45,40 @@ final class ExternalAliasResolver {
   /// @param names the names that the answer points to
   /// @param done receives the answer with the records of these names, as far as there are any
   void complete(
-      DnsConfig config, Answer answer, List<Name> names, int type, Consumer<Answer> done) {
+      CallerId caller,
+      DnsConfig config,
+      Answer answer,
+      List<Name> names,
+      int type,
+      Consumer<Answer> done) {
     int wanted = type == Type.AAAA ? Type.AAAA : Type.A;
-    next(config, answer, new ArrayDeque<>(names.stream().limit(MAX_NAMES).toList()), wanted, done);
+    next(
+        caller,
+        config,
+        answer,
+        new ArrayDeque<>(names.stream().limit(MAX_NAMES).toList()),
+        wanted,
+        done);
   }
 
   private void next(
-      DnsConfig config, Answer answer, Deque<Name> names, int type, Consumer<Answer> done) {
+      CallerId caller,
+      DnsConfig config,
+      Answer answer,
+      Deque<Name> names,
+      int type,
+      Consumer<Answer> done) {
     Name name = names.poll();
     if (name == null) {
       done.accept(answer);
       return;
     }
     recursor.ask(
+        caller,
         config,
         question(name, type),
         false,
-        found -> next(config, answer.completed(name, records(found)), names, type, done));
+        found -> next(caller, config, answer.completed(name, records(found)), names, type, done));
   }
 
   private byte[] question(Name name, int type) {

@@ -41,6 +41,7 @@ final class ForwardedAnswers {
     }
     DnsConfig dns = zone.config();
     aliases.complete(
+        responder.caller(),
         dns,
         read.get(),
         unresolved,

@@ -122,6 +122,7 @@ final class LocalQuestionHandler implements QuestionHandler {
     }
     byte[] copy = ByteBufUtil.getBytes(message);
     if (!waiting.await(
+        responder.caller(),
         WaitingQuestions.LOCAL,
         () -> change,
         _ ->
@@ -251,6 +252,7 @@ final class LocalQuestionHandler implements QuestionHandler {
       answer(lookup, question, asked, responder);
     } else if (ready.isDone()
         || !waiting.await(
+            responder.caller(),
             WaitingQuestions.QUERIES,
             () -> ready,
             _ -> whenReady(ready, question, asked, responder))) {
@@ -316,6 +318,7 @@ final class LocalQuestionHandler implements QuestionHandler {
         () -> responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
     boolean waits =
         waiting.await(
+            responder.caller(),
             datacenter.orElseThrow(),
             () ->
                 source
@@ -348,6 +351,7 @@ final class LocalQuestionHandler implements QuestionHandler {
       var unresolved = answer.externalTargets(zone);
       if (!unresolved.isEmpty()) {
         aliases.complete(
+            responder.caller(),
             dns,
             answer,
             unresolved,

@@ -3,6 +3,7 @@ package org.consulkv.dns.listener;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import org.consulkv.dns.message.DnsResponse;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Clock;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Type;
@@ -19,6 +20,9 @@ interface QuestionHandler {
   /// Sends the response to one question. Exactly one of its methods is called, on the event loop on
   /// which the question arrived.
   interface Responder {
+    /// The client's address, whose share the question uses while it waits.
+    CallerId caller();
+
     /// Sends the response to the query with this id.
     void reply(DnsResponse response, int id);
 

@@ -33,6 +33,7 @@ final class RecursionHandler {
       return;
     }
     recursor.ask(
+        responder.caller(),
         dns,
         message,
         query.tcp(),

@@ -116,7 +116,10 @@ final class RemoteQuestionHandler implements QuestionHandler {
     if (cached.isDone()) {
       receiveCached(cached, asked);
     } else if (!waiting.await(
-        WaitingQuestions.LOCAL, () -> cached, _ -> receiveCached(cached, asked))) {
+        asked.responder().caller(),
+        WaitingQuestions.LOCAL,
+        () -> cached,
+        _ -> receiveCached(cached, asked))) {
       fail(asked);
     }
   }
@@ -153,6 +156,7 @@ final class RemoteQuestionHandler implements QuestionHandler {
   private void askServers(PendingQuestion asked) {
     boolean waits =
         waiting.await(
+            asked.responder().caller(),
             destination(asked),
             () ->
                 source

@@ -12,6 +12,7 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.connections.ConnectionSlots;
 
 /// Receives the questions of a TCP connection. They may be answered in any order.
@@ -82,6 +83,14 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     Sender(Channel channel, boolean reverse) {
       this.channel = channel;
       this.reverse = reverse;
+    }
+
+    @Override
+    public CallerId caller() {
+      return CallerId.ofAddress(
+          channel.remoteAddress() instanceof InetSocketAddress remote
+              ? remote.getAddress().getHostAddress()
+              : "");
     }
 
     @Override

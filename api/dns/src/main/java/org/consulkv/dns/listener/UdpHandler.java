@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
+import org.consulkv.limits.caller.CallerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,11 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
       this.channel = channel;
       this.reverse = reverse;
       this.to = to;
+    }
+
+    @Override
+    public CallerId caller() {
+      return CallerId.ofAddress(to.getAddress().getHostAddress());
     }
 
     @Override

@@ -3,13 +3,17 @@ package org.consulkv.dns.listener;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.AsyncErrors;
 
 /// Limits the questions that wait for other servers. Each destination has its own limit, so that
-/// questions about a datacenter that hangs do not displace the others.
+/// questions about a datacenter that hangs do not displace the others. Senders share each limit.
 ///
 /// Threading: confined to its event loop.
 final class WaitingQuestions {
@@ -21,8 +25,8 @@ final class WaitingQuestions {
   static final String QUERIES = ".";
 
   private final EventLoop loop;
-  private final Map<String, Integer> byDestination = new HashMap<>();
-  private int nonLocal;
+  private final Map<String, Account> byDestination = new HashMap<>();
+  private final Account nonLocal = Account.ofSlots(DnsLimits.REMOTE_QUESTIONS);
 
   WaitingQuestions(EventLoop loop) {
     this.loop = loop;
@@ -34,26 +38,46 @@ final class WaitingQuestions {
   /// @param destination [#LOCAL], [#QUERIES] or the name of another datacenter
   /// @return false if too many are waiting
   <T> boolean await(
+      CallerId sender,
       String destination,
       Supplier<CompletableFuture<T>> call,
       Consumer<CompletableFuture<T>> then) {
-    if (byDestination.getOrDefault(destination, 0) >= DnsLimits.RECURSIONS
-        || (!destination.equals(LOCAL) && nonLocal >= DnsLimits.REMOTE_QUESTIONS)) {
+    if (!reserve(sender, destination)) {
       return false;
     }
-    CompletableFuture<T> answer = call.get();
-    count(destination, 1);
+    CompletableFuture<T> answer = AsyncErrors.attempt(call);
     var _ =
         answer.whenComplete((_, _) ->
             loop.execute(() -> {
-              count(destination, -1);
+              release(sender, destination);
               then.accept(answer);
             }));
     return true;
   }
 
-  private void count(String destination, int change) {
-    byDestination.merge(destination, change, (a, b) -> a + b == 0 ? null : a + b);
-    nonLocal += destination.equals(LOCAL) ? 0 : change;
+  private boolean reserve(CallerId sender, String destination) {
+    boolean isLocal = destination.equals(LOCAL);
+    if (!isLocal && !nonLocal.tryReserve(sender, 1)) {
+      return false;
+    }
+    boolean reserved =
+        byDestination
+            .computeIfAbsent(destination, _ -> Account.ofSlots(DnsLimits.RECURSIONS))
+            .tryReserve(sender, 1);
+    if (!reserved && !isLocal) {
+      nonLocal.release(sender, 1);
+    }
+    return reserved;
+  }
+
+  private void release(CallerId sender, String destination) {
+    Account places = Objects.requireNonNull(byDestination.get(destination));
+    places.release(sender, 1);
+    if (!destination.equals(LOCAL)) {
+      nonLocal.release(sender, 1);
+      if (places.usedBytes() == 0) {
+        byDestination.remove(destination); // clients choose the names
+      }
+    }
   }
 }

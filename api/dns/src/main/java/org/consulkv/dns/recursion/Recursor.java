@@ -15,6 +15,8 @@ import java.util.random.RandomGenerator;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.rpc.SocketTransport;
 import org.slf4j.Logger;
@@ -32,7 +34,7 @@ public final class Recursor {
   private final SocketTransport transport;
   private final RandomGenerator random;
   private final RecursorAddresses addresses = new RecursorAddresses();
-  private int pending;
+  private final Account pending = Account.ofSlots(DnsLimits.RECURSIONS);
   private boolean failing;
 
   public Recursor(EventLoop loop, SocketTransport transport, RandomGenerator random) {
@@ -47,24 +49,33 @@ public final class Recursor {
   /// @param tcp whether to use TCP
   /// @param done receives the response with the client's id, on this loop; empty if no server
   ///   answered, or too many questions are pending
-  public void ask(DnsConfig config, byte[] question, boolean tcp, Consumer<Optional<byte[]>> done) {
-    if (pending >= DnsLimits.RECURSIONS) {
+  public void ask(
+      CallerId caller,
+      DnsConfig config,
+      byte[] question,
+      boolean tcp,
+      Consumer<Optional<byte[]>> done) {
+    if (!pending.tryReserve(caller, 1)) {
       done.accept(Optional.empty());
       return;
     }
-    pending++;
+
     List<String> servers = new ArrayList<>(config.recursors());
     if (config.randomRecursor()) {
       Collections.shuffle(servers, java.util.Random.from(random));
     }
     next(
-        new PendingQuery(Bytes.owning(question), tcp, config.recursorTimeout(), done),
+        new PendingQuery(caller, Bytes.owning(question), tcp, config.recursorTimeout(), done),
         new ArrayDeque<>(servers));
   }
 
   /// A query that is being forwarded.
   private record PendingQuery(
-      Bytes message, boolean tcp, Duration timeout, Consumer<Optional<byte[]>> done) {}
+      CallerId caller,
+      Bytes message,
+      boolean tcp,
+      Duration timeout,
+      Consumer<Optional<byte[]>> done) {}
 
   private void next(PendingQuery query, Deque<String> servers) {
     String server = servers.poll();
@@ -114,7 +125,7 @@ public final class Recursor {
   }
 
   private void end(PendingQuery query, Optional<byte[]> answer) {
-    pending--;
+    pending.release(query.caller(), 1);
     query.done().accept(answer);
   }
 

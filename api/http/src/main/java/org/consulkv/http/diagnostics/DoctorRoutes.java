@@ -5,6 +5,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 import java.util.List;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.diagnostics.Diagnostics;
@@ -109,6 +110,7 @@ public record DoctorRoutes(Diagnostics diagnostics) {
         .describe("examineAgent", "Examine the agent, for consul doctor", ApiType.OBJECT);
     routes
         .at("/v1/operator/vitals")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.OPERATOR_READ, this::servers)
         .describe("examineServers", "Examine each server, for consul doctor", ApiType.OBJECT.list())
         .answeredBy(Placement.AGENT);

@@ -54,11 +54,6 @@ public final class ForwardedRequestHandler {
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  /// The requests that do not wait behind the others of their caller.
-  private static final String[] URGENT = {
-    "/v1/session/renew/", "/v1/kv-heartbeat/", "/v1/kv-renew/", "/v1/operator/", "/v1/status/"
-  };
-
   private final Turns turns;
   private final long maxHeadBytes;
   private final Dispatcher api;
@@ -136,13 +131,7 @@ public final class ForwardedRequestHandler {
   /// wait for the other tokens of its agent.
   private CallerId shareOf(ForwardedRequest request, RequestHandler call) {
     CallerId address = request.origin().address(RpcPeer.current());
-    CallerId caller = turns.isBusy() ? call.callerId(address) : address;
-    for (String path : URGENT) {
-      if (request.target().startsWith(path)) {
-        return caller.reserve();
-      }
-    }
-    return caller;
+    return turns.isBusy() ? call.callerId(address) : address;
   }
 
   /// Requests of a follower to its leader stay on the event loop of their connection. That saves

@@ -118,6 +118,7 @@ public final class RequestForwarder implements Forwarder {
         return request.exchange().returnForRetry()
             || (!streams(request)
                 && router.hold(
+                    RequestBudget.knownCallerId(request),
                     request.startNanos(),
                     () -> request.exchange().loop().execute(() -> toLeader(here))));
       }
@@ -217,7 +218,8 @@ public final class RequestForwarder implements Forwarder {
         read,
         read ? timeouts.of(request.query()) : timeouts.ofWrites(),
         sinceNanos,
-        answer -> immediate || ForwardedResponse.decode(answer).status() >= 500);
+        answer -> immediate || ForwardedResponse.decode(answer).status() >= 500,
+        () -> RequestBudget.knownCallerId(request));
   }
 
   private static ForwardedRequest request(ApiRequest request, boolean onlyLeader) {

@@ -133,7 +133,11 @@ final class StreamingForwarder {
         readYourWrites.reached(head.applied()).join();
       }
       if (!request.streamsBody() && head.status() == 200) {
-        Response reply = head.reply().reportsWrite(request.isWrite()).longBody(this);
+        Response reply =
+            head.reply()
+                .sentTo(RequestBudget.knownCallerId(request))
+                .reportsWrite(request.isWrite())
+                .longBody(this);
         return request.route().has(Route.Trait.STREAMS_BODY) ? reply.uncompressed() : reply;
       }
       byte[] message = in.readNBytes(MESSAGE_BYTES);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -37,6 +38,7 @@ public final class KeyringRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/keyring")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", READ, this::list)
         .describe("listGossipKeys", "List the gossip keys", ApiType.KEYRING.list())
         .takes(Parameter.RELAY_FACTOR, Parameter.LOCAL_ONLY)

@@ -142,6 +142,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-heartbeat/{key}")
+                .with(Route.Trait.HEARTBEAT)
                 .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::heartbeat)
                 .describe(
                     "sendKeyHeartbeat",
@@ -151,6 +152,7 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-renew/{key}")
+                .with(Route.Trait.HEARTBEAT)
                 .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::renew)
                 .describe("renewKey", "Restart the time to live of a key", ApiType.BOOL)
                 .takes(Parameter.TTL)

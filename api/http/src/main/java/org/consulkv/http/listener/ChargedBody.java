@@ -2,6 +2,7 @@ package org.consulkv.http.listener;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 
 /// A streamed body that counts in the [OutputBudget] until it is closed. The budget can stop it
@@ -16,9 +17,9 @@ final class ChargedBody implements Response.LongBody {
   private final OutputBudget.Charge charge;
 
   /// @param source the memory that the body is written from
-  ChargedBody(Response.LongBody body, OutputBudget budget, OutputBudget.Shared source) {
+  ChargedBody(Response.LongBody body, CallerId caller, OutputBudget.Shared source) {
     this.body = body;
-    charge = budget.chargeStream(BUFFER_BYTES, source);
+    charge = OutputBudget.PROCESS.chargeStream(caller, BUFFER_BYTES, source);
   }
 
   @Override

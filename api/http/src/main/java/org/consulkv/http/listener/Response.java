@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -47,6 +48,7 @@ public final class Response {
   private @Nullable SharedBody shared;
   private @Nullable ByteBuf owned;
   private @Nullable LongBody longBody;
+  private CallerId caller = CallerId.SYSTEM;
   private boolean fromRoute = true;
   private boolean configured = true;
   private boolean compressible = true;
@@ -211,8 +213,8 @@ public final class Response {
 
   /// @param source the memory that the body keeps from being freed
   public Response longBody(LongBody body, OutputBudget.Shared source) {
-    if (reportsWrite() || OutputBudget.PROCESS.hasRoom()) {
-      longBody = new ChargedBody(body, OutputBudget.PROCESS, source);
+    if (reportsWrite() || OutputBudget.PROCESS.hasRoom(caller)) {
+      longBody = new ChargedBody(body, caller, source);
       return this;
     }
     longBody = body;
@@ -227,10 +229,17 @@ public final class Response {
   /// Refuses a write whose response may be long, before it is executed.
   ///
   /// @throws ApiException if the budget has no room for a long response
-  public static void requireRoom() {
-    if (!OutputBudget.PROCESS.hasRoom()) {
+  public static void requireRoom(CallerId caller) {
+    if (!OutputBudget.PROCESS.hasRoom(caller)) {
       throw new ApiException(ErrorKind.OVERLOADED, NO_ROOM);
     }
+  }
+
+  /// Sets the caller whose share of the [OutputBudget] a long body uses. Call it before the body is
+  /// set.
+  public Response sentTo(CallerId receiver) {
+    caller = receiver;
+    return this;
   }
 
   /// Sets whether the request may have changed something. It cannot be repeated then, and its

@@ -1,6 +1,8 @@
 package org.consulkv.http.listener;
 
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,9 +52,19 @@ final class UnsentOutput {
     if (charge == null && channel.isActive() && !channel.isWritable()) {
       OutputBudget.Shared shared = LastSentBody.sharedBy(channel);
       chargedBytes = unsentBytes();
-      charge = OutputBudget.PROCESS.charge(Math.max(0, chargedBytes - shared.bytes()), shared);
+      charge =
+          OutputBudget.PROCESS.charge(
+              address(), Math.max(0, chargedBytes - shared.bytes()), shared);
       charge.beginWait(() -> Thread.startVirtualThread(this::close));
     }
+  }
+
+  /// A connection may carry the requests of several tokens.
+  private CallerId address() {
+    return CallerId.ofAddress(
+        channel.remoteAddress() instanceof InetSocketAddress remote
+            ? remote.getAddress().getHostAddress()
+            : "");
   }
 
   private void close() {

@@ -10,6 +10,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -58,17 +59,20 @@ public record LoadRoutes(
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/top/callers")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.OPERATOR_READ, this::callers)
         .describe("listCallers", "List the callers that cause the load", ApiType.CLUSTER_LOAD)
         .answeredBy(Placement.DATACENTER);
     routes
         .at("/v1/operator/top/prefixes")
+        .with(Route.Trait.FOR_OPERATORS)
         .onBlockingGet(Guard.LEFT_TO_OPERATION, this::prefixes)
         .describe("listLargestPrefixes", "List the largest folders and keys", ApiType.PREFIX_USAGE)
         .takes(Parameter.PREFIX)
         .documentsPermission("operator:read");
     routes
         .at("/v1/operator/token-limits")
+        .with(Route.Trait.FOR_OPERATORS)
         .onBlockingGet(
             Guard.LEFT_TO_OPERATION,
             request -> reading.answer(request, new LoadOperations.Limits(), LIMITS))
@@ -76,6 +80,7 @@ public record LoadRoutes(
         .documentsPermission("operator:read");
     routes
         .at("/v1/operator/token-limit/{accessor}")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("PUT", Guard.OPERATOR_WRITE, LoadRoutes::setLimit)
         .describe("setTokenLimit", "Limit the rate of a token's requests", ApiType.BOOL)
         .documentsBody(ApiType.TOKEN_RATE)

@@ -40,6 +40,7 @@ public record OperatorRoutes(ReadHandler reading) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/raft/configuration")
+        .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
             Guard.OPERATOR_READ,
@@ -52,12 +53,14 @@ public record OperatorRoutes(ReadHandler reading) {
         .takes(Parameter.STALE, Parameter.CONSISTENT);
     routes
         .at("/v1/operator/raft/peer")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("DELETE", Guard.LEFT_TO_OPERATION, OperatorRoutes::removePeer)
         .describe("removePeer", "Remove a server from the Raft group")
         .takes(Parameter.ID, Parameter.ADDRESS)
         .documentsPermission("operator:write");
     routes
         .at("/v1/operator/raft/transfer-leader")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("POST", Guard.LEFT_TO_OPERATION, OperatorRoutes::transferLeader)
         .describe("transferLeader", "Make another server the leader", ApiType.LEADER_TRANSFER)
         .takes(Parameter.ID)
@@ -66,6 +69,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on("GET", Guard.NONE, request -> request.send(Response.of(404).outsideRoutes()));
     routes
         .at("/v1/operator/raft/checksums")
+        .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
             Guard.LEFT_TO_OPERATION,
@@ -75,6 +79,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .answeredBy(Placement.ANY_SERVER);
     routes
         .at("/v1/operator/autopilot/configuration")
+        .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
             Guard.of("operator:read", _ -> AutopilotOperations.READ),
@@ -93,12 +98,14 @@ public record OperatorRoutes(ReadHandler reading) {
         .documentsBody(ApiType.AUTOPILOT_CONFIGURATION);
     routes
         .at("/v1/operator/autopilot/health")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.LEFT_TO_OPERATION, OperatorRoutes::health)
         .describe("readClusterHealth", "Read the health of the servers", ApiType.CLUSTER_HEALTH)
         .documentsStatus(429)
         .documentsPermission("operator:read");
     routes
         .at("/v1/operator/autopilot/state")
+        .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",
             Guard.LEFT_TO_OPERATION,

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -67,6 +68,7 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/consul-clients")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.OPERATOR_READ, this::status)
         .describe(
             "readConsulClients",

@@ -17,6 +17,7 @@ import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -58,6 +59,7 @@ public final class UsageRoute {
   public void addTo(Routes routes) {
     routes
         .at(PATH)
+        .with(Route.Trait.FOR_OPERATORS)
         .onBlockingGet(Guard.OPERATOR_READ, this::get)
         .describe("readUsage", "Count the nodes, services and instances", ApiType.DATACENTER_USAGE)
         .takes(Parameter.GLOBAL);

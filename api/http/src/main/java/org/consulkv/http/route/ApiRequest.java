@@ -13,6 +13,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
@@ -157,12 +158,9 @@ public final class ApiRequest implements Admission {
     return made;
   }
 
-  /// Requests that operators need to inspect and repair an overloaded cluster are exempt.
   private Envelope limited(Envelope made) {
     String name = route.path();
-    return placement() == Placement.AGENT
-            || name.startsWith("/v1/status/")
-            || name.startsWith("/v1/operator/")
+    return placement() == Placement.AGENT || route.has(Route.Trait.FOR_OPERATORS)
         ? made
         : made.limitedAs(name, isWrite() && placement() != Placement.HEALTHY_SERVER);
   }
@@ -418,7 +416,12 @@ public final class ApiRequest implements Admission {
 
   /// A response with the headers that all endpoints share.
   public Response reply(int status) {
-    return api.reply(status, settings()).reportsWrite(isWrite());
+    return api.reply(status, settings()).reportsWrite(isWrite()).sentTo(callerId());
+  }
+
+  /// The caller whose share the response uses.
+  public CallerId callerId() {
+    return envelope == null ? RequestOrigin.addressOf(this) : envelope.callerId();
   }
 
   public void send(Response reply) {

@@ -62,7 +62,7 @@ public final class RequestBudget {
   /// token that is not known here: a request that is forwarded would not do that.
   public static CompletableFuture<Boolean> hasAnyPermission(ApiRequest request) {
     Authenticator access = request.api().access();
-    if (!access.isEnabled() || request.parseQuery() != null) {
+    if (!access.isEnabled() || (request.query().isEmpty() && request.parseQuery() != null)) {
       return CompletableFuture.completedFuture(!access.isEnabled());
     }
     String secret = request.effectiveToken();
@@ -104,9 +104,19 @@ public final class RequestBudget {
   }
 
   /// As [#callerId], without asking a server.
+  public static CallerId knownCallerId(ApiRequest request) {
+    return knownCallerId(request, RequestOrigin.addressOf(request));
+  }
+
+  /// As [#knownCallerId(ApiRequest)], also before the request has begun.
   public static CallerId knownCallerId(ApiRequest request, CallerId address) {
+    CallerId caller = tokenOrAddress(request, address);
+    return request.route().isEssential() ? caller.reserve() : caller;
+  }
+
+  private static CallerId tokenOrAddress(ApiRequest request, CallerId address) {
     Authenticator access = request.api().access();
-    if (!access.isEnabled() || request.parseQuery() != null) {
+    if (!access.isEnabled() || (request.query().isEmpty() && request.parseQuery() != null)) {
       return address;
     }
     try {

@@ -36,6 +36,11 @@ public final class Route {
     REFUSES_NAMESPACES,
     /// The response to OPTIONS is an empty JSON object.
     OPTIONS_RETURNS_JSON,
+    /// Operators need it to inspect and repair an overloaded cluster. It [is
+    /// essential][Route#isEssential], and exempt from `limits.request_limits`.
+    FOR_OPERATORS,
+    /// It keeps a session, a key or a check alive, and so [is essential][Route#isEssential].
+    HEARTBEAT,
     /// The request body of a PUT and the response body of a GET are streamed.
     STREAMS_BODY,
 
@@ -274,6 +279,12 @@ public final class Route {
 
   public boolean has(Trait trait) {
     return traits.contains(trait);
+  }
+
+  /// Whether requests use the second share of their caller until they have become an operation, so
+  /// that they do not wait behind its backlog.
+  public boolean isEssential() {
+    return has(Trait.FOR_OPERATORS) || has(Trait.HEARTBEAT);
   }
 
   /// Whether requests concern the agent that received them from its client. Other agents must not

@@ -38,6 +38,7 @@ public final class SessionRoutes {
                 .describe("destroySession", "End a session", ApiType.BOOL),
             routes
                 .at("/v1/session/renew/{id}")
+                .with(Route.Trait.HEARTBEAT)
                 .timedAs(SampleMetric.SESSION_RENEW)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew)
                 .describe(

@@ -22,12 +22,14 @@ public final class StatusRoutes {
   public static void addTo(Routes routes) {
     routes
         .at("/v1/status/leader")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.NONE, of(RaftOperations.Leader::new, TEXT))
         .describe(
             "readLeader", "Read the address of the leader; empty if there is none", ApiType.STRING)
         .takes(Parameter.STALE);
     routes
         .at("/v1/status/peers")
+        .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.NONE, of(RaftOperations.Peers::new, TEXTS))
         .describe("listPeers", "List the addresses of the voting servers", ApiType.STRING.list())
         .takes(Parameter.STALE);

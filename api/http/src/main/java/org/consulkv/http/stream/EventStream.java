@@ -48,6 +48,9 @@ public abstract sealed class EventStream implements PendingResponse
   /// [#pausesAfterChanges].
   private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
 
+  /// Pause after a poll that got status 429, as its `Retry-After` asks.
+  private static final Duration REFUSED_PAUSE = Duration.ofSeconds(1);
+
   /// How long failed polls are repeated. After that, the client should try another agent.
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
 
@@ -158,7 +161,12 @@ public abstract sealed class EventStream implements PendingResponse
     } else if (output == null) {
       ended = true;
       request.send(reply);
-    } else if ((reply.status() >= 500 || reply.status() == 429) && mayRetry()) {
+    } else if (reply.status() == 429) {
+      // The caller's limit or share is the cause, so another agent would not help.
+      failingSinceNanos = OptionalLong.empty();
+      reply.release();
+      pollAfter(REFUSED_PAUSE.toNanos(), false);
+    } else if (reply.status() >= 500 && mayRetry()) {
       reply.release();
       pollAfter(RETRY_PAUSE.toNanos(), false);
     } else {

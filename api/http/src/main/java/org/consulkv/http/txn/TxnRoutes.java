@@ -90,7 +90,7 @@ public final class TxnRoutes {
             requestBytes),
         isLong -> {
           if (isLong) {
-            Response.requireRoom();
+            Response.requireRoom(request.callerId());
             if (request.exchange().returnForStreaming()) {
               return;
             }

@@ -68,7 +68,7 @@ class ResponseTest {
 
   @Test
   void refusesALongBodyWhileTheBudgetIsFullUnlessItReportsAWrite() {
-    var full = OutputBudget.PROCESS.charge(2 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE);
+    var full = OutputBudget.PROCESS.charge(4 * HeapShare.OUTPUT.bytes(), OutputBudget.Shared.NONE);
     try {
       Response read = Response.of(200).longBody(out -> out.write(7));
       Response write = Response.of(200).reportsWrite(true).longBody(out -> out.write(7));

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.consulkv.limits.caller.CallerId;
 
-/// Counts the bytes of one share of the heap, by caller.
+/// Counts the bytes of one share of the heap, or [slots][#ofSlots], by caller.
 ///
 /// A caller may hold at most seven times what it leaves free (the dynamic threshold of Choudhury
 /// and Hahne). One caller alone therefore gets seven eighths, and as the account fills, callers are
@@ -24,6 +24,7 @@ public final class Account {
   private static final int CALLER_BYTES = 128;
 
   private final LongSupplier limit;
+  private final boolean countsSlots;
   private final Map<CallerId, Holding> callers = new HashMap<>();
   private long systemBytes;
   private volatile long usedBytes;
@@ -38,7 +39,23 @@ public final class Account {
 
   /// @param limitBytes read at each reservation, with the monitor held; must not block
   public Account(LongSupplier limitBytes) {
-    limit = limitBytes;
+    this(limitBytes, false);
+  }
+
+  private Account(LongSupplier limit, boolean countsSlots) {
+    this.limit = limit;
+    this.countsSlots = countsSlots;
+  }
+
+  /// Returns an account whose unit is a slot instead of a byte, for work that is refused instead of
+  /// queued. It has no reserve: [CallerId#SYSTEM] is a caller like any other.
+  public static Account ofSlots(long slots) {
+    return ofSlots(() -> slots);
+  }
+
+  /// @param slots read at each reservation, with the monitor held; must not block
+  public static Account ofSlots(LongSupplier slots) {
+    return new Account(slots, true);
   }
 
   /// Counts the bytes until [#release], if the caller may have them.
@@ -56,10 +73,12 @@ public final class Account {
     long limitBytes = limitBytes();
     long reserveBytes = limitBytes / RESERVE_PART;
     long freeBytes = limitBytes - usedBytes - bytes;
-    if (caller.kind() == CallerId.Kind.SYSTEM) {
-      return freeBytes >= 0 || systemBytes + bytes <= reserveBytes;
+    if (!countsSlots) {
+      if (caller.kind() == CallerId.Kind.SYSTEM) {
+        return freeBytes >= 0 || systemBytes + bytes <= reserveBytes;
+      }
+      freeBytes -= Math.max(0, reserveBytes - systemBytes) + (long) callers.size() * CALLER_BYTES;
     }
-    freeBytes -= Math.max(0, reserveBytes - systemBytes) + (long) callers.size() * CALLER_BYTES;
     return freeBytes >= 0 && (usedBytes(caller) + bytes) / HELD_PER_FREE <= freeBytes;
   }
 

@@ -5,6 +5,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// the limit, further long responses are refused. Those that cannot be refused, because they were
 /// built already or report a write, displace the ones that have waited longest.
 ///
+/// While a caller holds more than an eighth of the limit, those that hold less are bystanders. They
+/// are refused and closed only at three times the limit, and after all others.
+///
 /// A streamed response also keeps rows in memory that are replaced while it is sent. When these
 /// exceed their own limit, the oldest streams are closed.
 ///
@@ -38,6 +42,7 @@ public final class OutputBudget {
   /// A client that has read nothing for this long counts as stalled.
   static final Duration STALLED = Duration.ofSeconds(1);
 
+  private static final int BYSTANDER_PART = 8;
   private static final long POLL_MILLIS = 100;
   private static final Duration MAX_WAIT = Durations.multiply(STALLED, 2);
 
@@ -47,9 +52,9 @@ public final class OutputBudget {
   /// The responses that wait for their client, the one that has waited longest first.
   private final SequencedSet<Charge> waiting = new LinkedHashSet<>();
 
-  private final IdentityHashMap<Object, Integer> sharers = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Sharers> sharers = new IdentityHashMap<>();
 
-  /// Not divided by caller, because responses share their memory.
+  /// Shared memory counts for the caller whose response has referred to it first.
   private final Account held;
 
   private final LongSupplier replacedLimitBytes;
@@ -76,14 +81,37 @@ public final class OutputBudget {
     public static final Shared NONE = new Shared(new Object(), 0);
   }
 
+  private static final class Sharers {
+    final CallerId payer;
+    int count;
+
+    Sharers(CallerId payer) {
+      this.payer = payer;
+    }
+  }
+
   public long heldBytes() {
     return held.usedBytes();
   }
 
-  /// Whether another long response may begin.
-  public synchronized boolean hasRoom() {
+  /// Whether another long response to this caller may begin.
+  public synchronized boolean hasRoom(CallerId caller) {
     closeStalled();
-    return heldBytes() < 2 * limitBytes;
+    return heldBytes() < 2 * limitBytes
+        || (heldBytes() <= 3 * limitBytes && isLight(caller) && hasHeavyCaller());
+  }
+
+  /// [CallerId#SYSTEM] stands for all responses whose caller is unknown, so it is never spared.
+  private boolean isLight(CallerId caller) {
+    return caller.kind() != CallerId.Kind.SYSTEM && !isHeavy(caller);
+  }
+
+  private boolean isHeavy(CallerId caller) {
+    return held.usedBytes(caller) > limitBytes / BYSTANDER_PART;
+  }
+
+  private boolean hasHeavyCaller() {
+    return isHeavy(CallerId.SYSTEM) || held.heaviest().filter(this::isHeavy).isPresent();
   }
 
   /// Whether the limit is exceeded, so that responses should avoid copies.
@@ -111,18 +139,25 @@ public final class OutputBudget {
     }
   }
 
+  /// As [#charge(CallerId, long, Shared)], for a response whose caller is unknown.
+  public Charge charge(long ownBytes, Shared shared) {
+    return charge(CallerId.SYSTEM, ownBytes, shared);
+  }
+
   /// Counts a response until [Charge#end].
-  public synchronized Charge charge(long ownBytes, Shared shared) {
-    long added = sharers.merge(shared.owner(), 1, Integer::sum) == 1 ? shared.bytes() : 0;
+  public synchronized Charge charge(CallerId caller, long ownBytes, Shared shared) {
+    Sharers users = sharers.computeIfAbsent(shared.owner(), _ -> new Sharers(caller));
+    users.count++;
+    long added = users.count == 1 ? shared.bytes() : 0;
     sharedBytes += added;
-    held.add(CallerId.SYSTEM, ownBytes + added);
+    held.add(caller, ownBytes + added);
     closeStalled();
-    return new Charge(ownBytes, shared);
+    return new Charge(caller, ownBytes, shared);
   }
 
   /// Counts a response that is written from a snapshot of the state.
-  public synchronized Charge chargeStream(long ownBytes, Shared shared) {
-    Charge charge = charge(ownBytes, shared);
+  public synchronized Charge chargeStream(CallerId caller, long ownBytes, Shared shared) {
+    Charge charge = charge(caller, ownBytes, shared);
     streams.put(charge, replacedBytes);
     startedStreams++;
     newestStream = startedStreams;
@@ -157,25 +192,42 @@ public final class OutputBudget {
 
   private void closeStalled() {
     while (isExceeded() && !waiting.isEmpty()) {
-      Charge oldest = waiting.getFirst();
-      if (heldBytes() <= 3 * limitBytes && clock.nanos() - oldest.sinceNanos < STALLED.toNanos()) {
+      Charge oldest = oldestExceptBystanders();
+      if (heldBytes() > 3 * limitBytes) {
+        (oldest == null ? waiting.getFirst() : oldest).close();
+      } else if (oldest != null && clock.nanos() - oldest.sinceNanos >= STALLED.toNanos()) {
+        oldest.close();
+      } else {
         return;
       }
-      oldest.close();
     }
+  }
+
+  private @Nullable Charge oldestExceptBystanders() {
+    if (!isLight(waiting.getFirst().caller) || !hasHeavyCaller()) {
+      return waiting.getFirst();
+    }
+    for (Charge charge : waiting) {
+      if (!isLight(charge.caller)) {
+        return charge;
+      }
+    }
+    return null;
   }
 
   /// The memory of one response.
   ///
   /// Threading: guarded by the budget.
   public final class Charge {
+    private final CallerId caller;
     private final long ownBytes;
     private Shared shared;
     private Runnable closer = () -> {};
     private long sinceNanos;
     private boolean ended;
 
-    private Charge(long ownBytes, Shared shared) {
+    private Charge(CallerId caller, long ownBytes, Shared shared) {
+      this.caller = caller;
       this.ownBytes = ownBytes;
       this.shared = shared;
     }
@@ -221,10 +273,9 @@ public final class OutputBudget {
           if (streams.remove(this) != null && streams.isEmpty()) {
             newestStream = 0;
           }
-          boolean last = sharers.compute(shared.owner(), (_, count) -> oneLess(count)) == null;
-          long freed = last ? shared.bytes() : 0;
+          long freed = leave(shared);
           sharedBytes -= freed;
-          held.release(CallerId.SYSTEM, ownBytes + freed);
+          held.release(caller, ownBytes);
           shared = Shared.NONE;
           if (freed > 0) {
             OutputBudget.this.notifyAll();
@@ -233,8 +284,16 @@ public final class OutputBudget {
       }
     }
 
-    private static @Nullable Integer oneLess(@Nullable Integer count) {
-      return count == null || count == 1 ? null : count - 1;
+    /// Returns the bytes that have become free.
+    private long leave(Shared memory) {
+      Sharers users = Objects.requireNonNull(sharers.get(memory.owner()));
+      users.count--;
+      if (users.count > 0) {
+        return 0;
+      }
+      sharers.remove(memory.owner());
+      held.release(users.payer, memory.bytes());
+      return memory.bytes();
     }
   }
 }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget.Charge;
 import org.consulkv.limits.memory.OutputBudget.Shared;
 import org.consulkv.ports.Clock;
 import org.junit.jupiter.api.Test;
 
 class OutputBudgetTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId OTHER = CallerId.ofToken("other");
   private long nowNanos;
   private final OutputBudget budget = new OutputBudget(100, () -> 200, new ManualClock());
   private final List<String> closed = new ArrayList<>();
@@ -27,7 +30,11 @@ class OutputBudgetTest {
   }
 
   private Charge waiting(String name, long bytes) {
-    Charge charge = budget.charge(bytes, Shared.NONE);
+    return waiting(CallerId.SYSTEM, name, bytes);
+  }
+
+  private Charge waiting(CallerId caller, String name, long bytes) {
+    Charge charge = budget.charge(caller, bytes, Shared.NONE);
     charge.beginWait(() -> closed.add(name));
     return charge;
   }
@@ -37,7 +44,7 @@ class OutputBudgetTest {
     Charge first = waiting("first", 60);
     waiting("second", 30);
     nowNanos += OutputBudget.STALLED.toNanos();
-    assertThat(budget.hasRoom()).isTrue();
+    assertThat(budget.hasRoom(CallerId.SYSTEM)).isTrue();
     assertThat(closed).isEmpty();
 
     waiting("third", 60);
@@ -53,9 +60,9 @@ class OutputBudgetTest {
     nowNanos += OutputBudget.STALLED.toNanos();
     assertThat(reading.endWait()).isTrue();
 
-    assertThat(budget.hasRoom()).isFalse();
+    assertThat(budget.hasRoom(CallerId.SYSTEM)).isFalse();
     reading.end();
-    assertThat(budget.hasRoom()).isTrue();
+    assertThat(budget.hasRoom(CallerId.SYSTEM)).isTrue();
     assertThat(closed).isEmpty();
   }
 
@@ -78,6 +85,49 @@ class OutputBudgetTest {
     one.end();
     assertThat(budget.heldBytes()).isEqualTo(51);
     other.end();
+    assertThat(budget.heldBytes()).isZero();
+  }
+
+  @Test
+  void hasRoomForASecondCallerWhenOneHasFilledIt() {
+    budget.charge(GREEDY, 1, new Shared(new Object(), 220));
+
+    assertThat(budget.hasRoom(GREEDY)).isFalse();
+    assertThat(budget.hasRoom(OTHER)).isTrue();
+  }
+
+  @Test
+  void closesTheResponsesOfAHeavyCallerBeforeAnOlderOneOfABystander() {
+    waiting(OTHER, "other", 10);
+    nowNanos += OutputBudget.STALLED.toNanos();
+    for (int i = 0; i < 10; i++) {
+      waiting(GREEDY, "greedy", 100);
+    }
+
+    assertThat(closed).containsOnly("greedy");
+    assertThat(budget.heldBytes()).isLessThanOrEqualTo(300);
+  }
+
+  @Test
+  void closesStalledResponsesIfNoCallerIsHeavy() {
+    for (int i = 0; i < 11; i++) {
+      waiting(CallerId.ofToken("t" + i), "t" + i, 10);
+    }
+    nowNanos += OutputBudget.STALLED.toNanos();
+
+    assertThat(budget.hasRoom(OTHER)).isTrue();
+    assertThat(closed).containsExactly("t0");
+  }
+
+  @Test
+  void releasesSharedMemoryForTheCallerThatPaidForIt() {
+    var body = new Shared(new Object(), 50);
+    Charge first = budget.charge(GREEDY, 1, body);
+    Charge second = budget.charge(OTHER, 1, body);
+
+    first.end();
+    second.end();
+
     assertThat(budget.heldBytes()).isZero();
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.turns.Turns;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
@@ -31,6 +33,7 @@ import org.consulkv.server.cluster.migration.ConsulImport;
 import org.consulkv.server.cluster.migration.ConversionReport;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -65,6 +68,16 @@ public final class SnapshotOperations {
       task -> Thread.ofPlatform().daemon().name("snapshot-archive").start(task);
 
   private static final int IN_FLIGHT = 16;
+
+  /// Each save occupies a processor until it has computed the checksum of the whole state.
+  private static final int MAX_SAVES = 2;
+
+  private static final int MAX_WAITING_SAVES = 256;
+  private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+  private final Turns saves =
+      Turns.forWork(
+          MAX_SAVES, Turns.QueueLimits.of(MAX_WAITING_SAVES, MAX_WAIT, Overload.of("snapshots")));
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;
@@ -161,7 +174,14 @@ public final class SnapshotOperations {
     }
 
     @Override
+    public CompletableFuture<Export> run(Context context) {
+      // A copy, because cancelling the request must not free the slot of a save that continues.
+      return snapshots.saves.run(context.caller().id(), () -> OnArchive.super.run(context)).copy();
+    }
+
+    @Override
     public Export runBlocking(Caller caller) {
+      caller.current().require(Permission.ACL_WRITE); // it may have waited for its turn
       Export export = export();
       snapshots.lastSaved = snapshots.clock.now();
       return export;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
@@ -48,16 +47,16 @@ public final class BlockingQueries {
   private final QueryEvaluator evaluator;
   private final Supplier<Snapshot> snapshots;
   private final Executor fallback;
-  private final int limit;
+
   private final Account memory;
-  private final AtomicInteger parked = new AtomicInteger();
+  private final Account parked;
   private final ConcurrentHashMap<BlockingQuery<?>, QueryGroup<?>> groups =
       new ConcurrentHashMap<>();
 
   /// @param snapshots provides the latest state
   /// @param fallback evaluates long queries, and those of groups whose own executors have been shut
   ///   down
-  /// @param limit maximum number of waiters
+  /// @param limit maximum number of waiters, of which one caller gets seven eighths
   /// @param memory counts long queries
   public BlockingQueries(
       Supplier<Snapshot> snapshots, Timers timers, Executor fallback, int limit, Account memory) {
@@ -65,7 +64,7 @@ public final class BlockingQueries {
     this.memory = memory;
     this.snapshots = snapshots;
     this.fallback = fallback;
-    this.limit = limit;
+    parked = Account.ofSlots(limit);
     evaluator = new QueryEvaluator(fallback, memory);
   }
 
@@ -171,7 +170,7 @@ public final class BlockingQueries {
     }
     if (!group.open(watches, evaluation)) {
       group.leave(member);
-      ended(1);
+      ended(waiter);
       return null;
     }
     return member;
@@ -194,7 +193,7 @@ public final class BlockingQueries {
 
   /// Number of waiters.
   public int parked() {
-    return parked.get();
+    return (int) parked.usedBytes();
   }
 
   /// Number of different queries that have waiters, or pause.
@@ -207,12 +206,11 @@ public final class BlockingQueries {
   }
 
   /// Counts one more waiter.
-  void admit() {
-    if (parked.incrementAndGet() > limit) {
-      parked.decrementAndGet();
+  void admit(Waiter<?> waiter) {
+    if (!parked.tryReserve(waiter.caller(), 1)) {
       throw new ApiException(
           ErrorKind.TOO_MANY_REQUESTS,
-          "Too many blocking queries are waiting (limit " + limit + ")");
+          "Too many blocking queries are waiting (limit " + parked.limitBytes() + ")");
     }
   }
 
@@ -229,8 +227,8 @@ public final class BlockingQueries {
     }
   }
 
-  void ended(int count) {
-    parked.addAndGet(-count);
+  void ended(Waiter<?> waiter) {
+    parked.release(waiter.caller(), 1);
   }
 
   /// Registers the group for its query; false if there is another one.

@@ -114,7 +114,7 @@ final class QueryGroup<R> {
     if (passes && (!large || member.askedIndex > evaluatedIndex)) {
       return Joined.PASSED;
     }
-    engine.admit();
+    engine.admit(member.waiter());
     Executor executor = member.waiter().executor();
     chain(executor).add(member);
     size++;

@@ -58,7 +58,7 @@ final class ResultDelivery<R> implements Runnable {
     for (int i = 0; i < SLICE && member != null; i++) {
       WaitingCall<R> following = take(member);
       if (member.end()) {
-        engine.ended(1);
+        engine.ended(member.waiter());
         answer(member.waiter());
       }
       member = following;
@@ -75,7 +75,7 @@ final class ResultDelivery<R> implements Runnable {
     while (member != null) {
       WaitingCall<R> following = take(member);
       if (member.end()) {
-        engine.ended(1);
+        engine.ended(member.waiter());
       }
       member = following;
     }

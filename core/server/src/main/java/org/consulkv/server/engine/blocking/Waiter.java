@@ -10,7 +10,8 @@ public interface Waiter<R> {
   /// The waiter's event loop, on which it receives the result.
   Executor executor();
 
-  /// The caller in whose turns long evaluations run. Override it for the requests of clients.
+  /// The caller whose share the wait and its long evaluations use. It must not change. Override it
+  /// for the requests of clients.
   default CallerId caller() {
     return CallerId.SYSTEM;
   }

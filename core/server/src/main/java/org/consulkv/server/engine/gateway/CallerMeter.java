@@ -6,7 +6,6 @@ import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
-import org.consulkv.server.engine.permission.Caller;
 
 /// The stage of the [Gateway] that counts each request once, and enforces the limit of its token.
 ///
@@ -28,9 +27,8 @@ public record CallerMeter(CallerLoad load, TokenLimiter limiter) {
   void failed(Envelope envelope, Throwable failure) {
     if (CallerLoad.isRefusal(failure)) {
       if (envelope.counters == null) {
-        Caller caller = envelope.caller;
-        envelope.counters =
-            count(caller == null ? envelope.address : caller.id(), envelope.isWrite);
+
+        envelope.counters = count(envelope.callerId(), envelope.isWrite);
       }
       envelope.counters.countRefusal();
     }

@@ -148,6 +148,11 @@ public final class Envelope {
     return caller;
   }
 
+  /// The identity of [#caller], or the address before the first authentication.
+  public CallerId callerId() {
+    return caller == null ? address : caller.id();
+  }
+
   /// The guarantee with which the last query was answered.
   public Freshness freshness() {
     return freshness;

@@ -251,7 +251,8 @@ public final class Gateway {
   }
 
   private boolean passBarrier(Request.Translated request, QueryOptions options) {
-    CompletableFuture<Freshness> passed = engine().reads().barrier(options);
+    CompletableFuture<Freshness> passed =
+        engine().reads().barrier(options, request.envelope.callerId());
     if (passed.state() != Future.State.SUCCESS) {
       return await(request, passed.thenAccept(request::passed));
     }
@@ -315,7 +316,12 @@ public final class Gateway {
           && query.freshness == null
           && query.operation.isQuery()
           && query.options.consistency() != Consistency.STALE
-          && repeatsAfter(query, engine().reads().barrier(query.options).thenAccept(query::passed));
+          && repeatsAfter(
+              query,
+              engine()
+                  .reads()
+                  .barrier(query.options, envelope.callerId())
+                  .thenAccept(query::passed));
     }
     if (envelope.hasRefreshedToken || !(isDenial || routing.asksOthersAboutToken(request, error))) {
       return false;

@@ -76,12 +76,12 @@ final class CommandCost {
 
   /// Whether the command keeps sessions or checks alive, or is one with which an operator ends an
   /// overload. It then uses the reserve of its caller.
-  static boolean isUrgent(Command command) {
+  static boolean isEssential(Command command) {
     return command instanceof SessionCommand
         || command instanceof AclCommand
         || command instanceof ExtendedKvCommand.Renew
         || command instanceof ExtendedKvCommand.Report
-        || (command instanceof AuthorizedCommand authorized && isUrgent(authorized.command()));
+        || (command instanceof AuthorizedCommand authorized && isEssential(authorized.command()));
   }
 
   private static long of(KvCommand command, StateView state) {

@@ -192,11 +192,12 @@ public final class CommandProposer {
   private CompletableFuture<Outcome> submit(
       Command command, CallerId caller, Bytes encoded, LeaderRetry wait) {
     int cost = CommandCost.of(command, snapshots.get());
-    CallerId share = CommandCost.isUrgent(command) ? caller.reserve() : caller;
+    CallerId share = CommandCost.isEssential(command) ? caller.reserve() : caller;
     Supplier<CompletableFuture<Outcome>> proposal = () -> queue.propose(share, cost, encoded);
     return upgrade.isRequiredFor(command)
-        ? requireStateVersion(command.requiredVersion()).thenCompose(_ -> wait.call(proposal))
-        : wait.call(proposal);
+        ? requireStateVersion(command.requiredVersion())
+            .thenCompose(_ -> wait.call(share, proposal))
+        : wait.call(share, proposal);
   }
 
   /// Completes when the state has this version. Fails with an [ApiException] if a server does not

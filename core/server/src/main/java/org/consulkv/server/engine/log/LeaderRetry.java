@@ -2,9 +2,10 @@ package org.consulkv.server.engine.log;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogException;
@@ -22,13 +23,13 @@ public final class LeaderRetry {
   private final Timers timers;
   private final RandomSource randomSource;
   private final Duration limit;
-  private final int capacity;
-  private final AtomicInteger waiting;
+
+  private final Account waiting;
   private final BooleanSupplier skipWaiting;
 
   public LeaderRetry(
       Clock clock, Timers timers, RandomSource randomSource, Duration limit, int capacity) {
-    this(clock, timers, randomSource, limit, capacity, new AtomicInteger(), () -> false);
+    this(clock, timers, randomSource, limit, Account.ofSlots(capacity), () -> false);
   }
 
   private LeaderRetry(
@@ -36,8 +37,7 @@ public final class LeaderRetry {
       Timers timers,
       RandomSource randomSource,
       Duration limit,
-      int capacity,
-      AtomicInteger waiting,
+      Account waiting,
       BooleanSupplier skipWaiting) {
     this.waiting = waiting;
     this.skipWaiting = skipWaiting;
@@ -45,28 +45,28 @@ public final class LeaderRetry {
     this.timers = timers;
     this.randomSource = randomSource;
     this.limit = limit;
-    this.capacity = capacity;
   }
 
   /// Returns a copy that does not retry while the condition is true. Both share the limit of
   /// waiting calls.
   LeaderRetry unless(BooleanSupplier skipWaiting) {
-    return new LeaderRetry(clock, timers, randomSource, limit, capacity, waiting, skipWaiting);
+    return new LeaderRetry(clock, timers, randomSource, limit, waiting, skipWaiting);
   }
 
   /// Starts the call and returns its future, or one that completes after retries. All failures are
   /// an [ApiException].
-  <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> attempt) {
+  <T> CompletableFuture<T> call(CallerId caller, Supplier<CompletableFuture<T>> attempt) {
     CompletableFuture<T> first = attempt.get();
     if (first.state() == java.util.concurrent.Future.State.SUCCESS) {
       return first;
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    completeOrRetry(first, attempt, result, clock.nanos(), false);
+    completeOrRetry(caller, first, attempt, result, clock.nanos(), false);
     return result;
   }
 
   private <T> void completeOrRetry(
+      CallerId caller,
       CompletableFuture<T> attempted,
       Supplier<CompletableFuture<T>> attempt,
       CompletableFuture<T> result,
@@ -76,44 +76,39 @@ public final class LeaderRetry {
         attempted,
         (value, failure) -> {
           if (failure == null) {
-            release(admitted);
+            release(caller, admitted);
             result.complete(value);
           } else if (!isNoLeader(failure)
-              || !scheduleRetry(attempt, result, sinceNanos, admitted)) {
-            release(admitted);
+              || !scheduleRetry(caller, attempt, result, sinceNanos, admitted)) {
+            release(caller, admitted);
             result.completeExceptionally(LogErrors.translate(failure));
           }
         });
   }
 
   private <T> boolean scheduleRetry(
+      CallerId caller,
       Supplier<CompletableFuture<T>> attempt,
       CompletableFuture<T> result,
       long sinceNanos,
       boolean admitted) {
     long leftNanos = limit.toNanos() - (clock.nanos() - sinceNanos);
-    if (leftNanos <= 0 || skipWaiting.getAsBoolean() || (!admitted && !admit())) {
+    if (leftNanos <= 0
+        || skipWaiting.getAsBoolean()
+        || (!admitted && !waiting.tryReserve(caller, 1))) {
       return false;
     }
-    long stepNanos = LeaderRetryPause.of(waiting.get()).toNanos();
+    long stepNanos = LeaderRetryPause.of((int) waiting.usedBytes()).toNanos();
     long delayNanos = Math.min(leftNanos, stepNanos / 2 + randomSource.below(stepNanos));
     timers.after(
         Duration.ofNanos(delayNanos),
-        () -> completeOrRetry(attempt.get(), attempt, result, sinceNanos, true));
+        () -> completeOrRetry(caller, attempt.get(), attempt, result, sinceNanos, true));
     return true;
   }
 
-  private boolean admit() {
-    if (waiting.incrementAndGet() > capacity) {
-      waiting.decrementAndGet();
-      return false;
-    }
-    return true;
-  }
-
-  private void release(boolean admitted) {
+  private void release(CallerId caller, boolean admitted) {
     if (admitted) {
-      waiting.decrementAndGet();
+      waiting.release(caller, 1);
     }
   }
 

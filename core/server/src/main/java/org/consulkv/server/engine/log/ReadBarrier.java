@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.ServerCondition;
@@ -44,21 +45,27 @@ public final class ReadBarrier implements ReplicaStatus {
   /// not be blocked. Fails with an [ApiException], which is an [UnusableStateException] if the
   /// leader has to answer.
   public CompletableFuture<Void> barrier(Consistency consistency) {
+    return barrier(consistency, CallerId.SYSTEM);
+  }
+
+  private CompletableFuture<Void> barrier(Consistency consistency, CallerId caller) {
     return switch (consistency) {
       case STALE -> COMPLETED;
-      case DEFAULT, CONSISTENT -> leaderWait.call(() -> attempt(ReadBarrier::behind));
+      case DEFAULT, CONSISTENT -> leaderWait.call(caller, () -> attempt(ReadBarrier::behind));
     };
   }
 
   /// As [#barrier(Consistency)], with the exceptions that the options of a query make.
-  public CompletableFuture<Freshness> barrier(QueryOptions options) {
+  ///
+  /// @param caller the one whose share the request uses while there is no leader
+  public CompletableFuture<Freshness> barrier(QueryOptions options, CallerId caller) {
     if (permitsMissingLeader(options) && !contact().knownLeader()) {
       return CompletableFuture.completedFuture(Freshness.LEADERLESS);
     }
     if (permitsStale(options)) {
       return STALE;
     }
-    CompletableFuture<Void> confirmed = barrier(Consistency.DEFAULT);
+    CompletableFuture<Void> confirmed = barrier(Consistency.DEFAULT, caller);
     if (wasCurrent && confirmed.state() == Future.State.SUCCESS) {
       return CURRENT;
     }
@@ -94,6 +101,7 @@ public final class ReadBarrier implements ReplicaStatus {
   /// healthy follower has `rpc_hold_timeout` to catch up.
   public CompletableFuture<Void> catchUp() {
     return leaderWait.call(
+        CallerId.SYSTEM,
         () -> attempt(() -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
   }
 

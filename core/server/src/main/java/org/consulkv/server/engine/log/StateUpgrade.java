@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
@@ -70,6 +71,7 @@ public final class StateUpgrade {
     return requireServers(version)
         .thenCompose(_ ->
             leaderWait.call(
+                CallerId.SYSTEM,
                 () -> log.propose(CommandCodec.encode(new Command.RaiseVersion(version)))))
         .thenRun(() ->
             LOG.atInfo()

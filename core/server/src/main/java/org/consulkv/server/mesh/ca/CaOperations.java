@@ -152,7 +152,7 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<CaClient.Signed> run(Context context) {
-      return blocking(() -> authority.signLeaf(service, publicKey));
+      return blocking(() -> authority.signLeaf(context.caller().id(), service, publicKey));
     }
   }
 
@@ -166,7 +166,7 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<IssuedLeaf> run(Context context) {
-      return blocking(() -> authority.signRequest(request, domain));
+      return blocking(() -> authority.signRequest(context.caller().id(), request, domain));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.tls.CertificateVerifier;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
@@ -182,28 +183,28 @@ public final class ServiceAuthority {
   }
 
   /// Signs the certificate of a service, within the rate limits.
-  public Signed signLeaf(String service, Bytes publicKey) {
+  public Signed signLeaf(CallerId caller, String service, Bytes publicKey) {
     ServiceCa ca = getOrCreate();
     CaSettings settings = new CaSettings(ca.config());
     String uri = SpiffeIds.ofService(ca.trustDomain(), local.datacenter(), service);
-    limiter.acquire(settings, clock.nanos());
+    limiter.acquire(caller, settings, clock.nanos());
     try {
       return sign(ca, leaf(ca, uri, List.of(), List.of()), decode("ec", publicKey));
     } catch (GeneralSecurityException e) {
       throw failed(e);
     } finally {
-      limiter.release();
+      limiter.release(caller);
     }
   }
 
   /// Signs the request of an agent of Consul, within the same rate limits.
   ///
   /// @param domain that of the names of servers, without a final dot
-  public IssuedLeaf signRequest(LeafRequest request, String domain) {
+  public IssuedLeaf signRequest(CallerId caller, LeafRequest request, String domain) {
     ServiceCa ca = getOrCreate();
     String uri = request.uri(ca.trustDomain(), local.datacenter());
     Signed signed;
-    limiter.acquire(new CaSettings(ca.config()), clock.nanos());
+    limiter.acquire(caller, new CaSettings(ca.config()), clock.nanos());
     try {
       PublicKey key = request.request().verifiedKey();
       List<String> names = request.dnsNames(local.datacenter(), domain, isGateway(request.name()));
@@ -211,7 +212,7 @@ public final class ServiceAuthority {
     } catch (GeneralSecurityException e) {
       throw failed(e);
     } finally {
-      limiter.release();
+      limiter.release(caller);
     }
     // The agent passes a renewed certificate to its proxies only if it has a higher index, also
     // after a move from or to Consul's servers. So each takes one of the log, as it does there.

@@ -11,11 +11,12 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyPairs;
@@ -51,7 +52,7 @@ public final class CertificateAuthority {
 
   private static final int MAX_CONCURRENT_REQUESTS = 32;
 
-  private final Semaphore signing = new Semaphore(MAX_CONCURRENT_REQUESTS);
+  private final Account signing = Account.ofSlots(MAX_CONCURRENT_REQUESTS);
   private final CommandProposer writes;
   private final Supplier<Snapshot> snapshots;
   private final BooleanSupplier leads;
@@ -94,12 +95,13 @@ public final class CertificateAuthority {
 
     @Override
     public CompletableFuture<Signed> run(Context context) {
-      if (!authority.signing.tryAcquire()) {
+      CallerId caller = context.caller().id();
+      if (!authority.signing.tryReserve(caller, 1)) {
         throw new ApiException(ErrorKind.REFUSED, "too many certificate requests; try again later");
       }
       CompletableFuture<Signed> signed =
           CompletableFuture.supplyAsync(this::sign, Thread::startVirtualThread);
-      var _ = signed.whenComplete((_, _) -> authority.signing.release());
+      var _ = signed.whenComplete((_, _) -> authority.signing.release(caller, 1));
       return signed.copy(); // cancelling the call must not release the permit early
     }
 

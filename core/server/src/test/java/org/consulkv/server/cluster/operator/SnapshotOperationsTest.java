@@ -9,10 +9,13 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
@@ -189,6 +192,48 @@ class SnapshotOperationsTest {
 
     assertThatThrownBy(restore::join).cause().isInstanceOf(PermissionDeniedException.class);
     assertThat(value("a")).isEqualTo("2");
+  }
+
+  @Test
+  void savesForASecondCallerWhileTheSavesOfOneAreStuck() {
+    var first = new CompletableFuture<Boolean>();
+    var others = new CompletableFuture<Boolean>();
+    try {
+      List<CompletableFuture<?>> greedy = new ArrayList<>(List.of(saveAfter(first, "10.0.0.1")));
+      for (int i = 0; i < 300; i++) {
+        greedy.add(saveAfter(others, "10.0.0.1"));
+      }
+      assertThat(greedy.getLast())
+          .failsWithin(Duration.ZERO)
+          .withThrowableThat()
+          .withMessageContaining("too many snapshots of this caller");
+      CompletableFuture<?> second = saveAfter(CompletableFuture.completedFuture(true), "10.0.0.2");
+
+      first.complete(true);
+
+      assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+    } finally {
+      others.complete(true);
+    }
+  }
+
+  /// Starts a save that blocks on its thread until `proceed` completes.
+  private CompletableFuture<?> saveAfter(CompletableFuture<Boolean> proceed, String address) {
+    Caller caller =
+        Caller.of(
+            () -> {
+              if (Thread.currentThread().getName().equals("snapshot-archive")) {
+                var _ = proceed.join();
+              }
+              return ResolvedToken.of(Authorizer.UNRESTRICTED);
+            },
+            AuditTrail.NONE,
+            CallerId.ofAddress(address));
+    return node.server
+        .gateway()
+        .execute(
+            Envelope.of(caller, Runnable::run),
+            new SnapshotOperations.Save(node.server.capabilities().snapshots(), false));
   }
 
   @Test

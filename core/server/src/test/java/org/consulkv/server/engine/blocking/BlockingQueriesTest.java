@@ -13,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.blocking.TestQueries.Get;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockingQueriesTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId OTHER = CallerId.ofToken("other");
   private final TestServer node = new TestServer();
   private final BlockingQueries queries = node.server.blockingQueries();
   private final ManualEventLoop loop = new ManualEventLoop();
@@ -208,6 +211,31 @@ class BlockingQueriesTest {
     assertThatThrownBy(() -> few.ask(Get.of("c"), 1000, asker)).isInstanceOf(ApiException.class);
     assertThat(few.parked()).isEqualTo(2);
     assertThat(few.groups()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20_000})
+  void parksTheQueryOfASecondCallerWhenOneHasTakenAllItCan(int queryBytes) {
+    var few =
+        new BlockingQueries(
+            node.store::snapshot, new VirtualTime(), Runnable::run, 80, new Account(1_000_000));
+    var greedy = new RecordingWaiter<Optional<KvEntry>>(loop, GREEDY);
+    var other = new RecordingWaiter<Optional<KvEntry>>(loop, OTHER);
+    node.put("a", "1");
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 100; i++) {
+                few.ask(Get.of("k" + i), queryBytes, 1000, greedy);
+              }
+            })
+        .hasMessageContaining("Too many");
+    assertThat(few.parked()).isGreaterThanOrEqualTo(queryBytes == 0 ? 70 : 40);
+
+    few.ask(Get.of("a"), queryBytes, indexOf("a"), other);
+    node.put("a", "2");
+    loop.run();
+
+    assertThat(values(other)).containsExactly("2");
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.consulkv.server.engine.blocking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.state.Indexed;
 
 /// A waiter that keeps its answers.
@@ -11,8 +12,20 @@ final class RecordingWaiter<R> implements Waiter<R> {
   final List<RuntimeException> failures = new ArrayList<>();
   private final Executor executor;
 
+  private final CallerId caller;
+
   RecordingWaiter(Executor executor) {
+    this(executor, CallerId.SYSTEM);
+  }
+
+  RecordingWaiter(Executor executor, CallerId caller) {
     this.executor = executor;
+    this.caller = caller;
+  }
+
+  @Override
+  public CallerId caller() {
+    return caller;
   }
 
   @Override

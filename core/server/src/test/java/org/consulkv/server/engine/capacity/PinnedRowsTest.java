@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -35,7 +36,7 @@ class PinnedRowsTest {
   @Test
   void closesAStreamThatKeepsTooManyReplacedRows() {
     write(30);
-    OutputBudget.Charge stream = budget.chargeStream(1, OutputBudget.Shared.NONE);
+    OutputBudget.Charge stream = budget.chargeStream(CallerId.SYSTEM, 1, OutputBudget.Shared.NONE);
 
     for (int round = 0; round < 100; round++) {
       write(5);
@@ -49,9 +50,9 @@ class PinnedRowsTest {
   @Test
   void closesOnlyTheStreamsThatBeganBeforeALargeTreeWasDeleted() {
     write(30);
-    OutputBudget.Charge earlier = budget.chargeStream(1, OutputBudget.Shared.NONE);
+    OutputBudget.Charge earlier = budget.chargeStream(CallerId.SYSTEM, 1, OutputBudget.Shared.NONE);
     store.apply(List.of(CommandCodec.encode(new KvCommand.DeleteTree(Key.of("k")))));
-    OutputBudget.Charge later = budget.chargeStream(1, OutputBudget.Shared.NONE);
+    OutputBudget.Charge later = budget.chargeStream(CallerId.SYSTEM, 1, OutputBudget.Shared.NONE);
 
     background.forEach(Runnable::run);
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.engine.error.ApiException;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LeaderRetryTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId OTHER = CallerId.ofToken("other");
   private static final Duration LIMIT = Duration.ofSeconds(7);
 
   private final VirtualTime time = new VirtualTime();
@@ -22,7 +26,7 @@ class LeaderRetryTest {
 
   @Test
   void succeedsWhenALeaderIsElectedInTime() {
-    CompletableFuture<String> answer = hold.call(this::attempt);
+    CompletableFuture<String> answer = hold.call(GREEDY, this::attempt);
     time.advance(Duration.ofSeconds(6));
     assertThat(answer).isNotDone();
     refusal = null;
@@ -33,7 +37,7 @@ class LeaderRetryTest {
 
   @Test
   void failsAfterTheHoldTimeout() {
-    CompletableFuture<String> answer = hold.call(this::attempt);
+    CompletableFuture<String> answer = hold.call(GREEDY, this::attempt);
     time.advance(LIMIT);
     assertThat(answer)
         .failsWithin(Duration.ZERO)
@@ -49,7 +53,7 @@ class LeaderRetryTest {
     int requests = 500;
     var crowded = new LeaderRetry(time, time, new SeededRandomSource(1), LIMIT, requests);
     for (int i = 0; i < requests; i++) {
-      var _ = crowded.call(this::attempt);
+      var _ = crowded.call(GREEDY, this::attempt);
     }
 
     time.advance(LIMIT);
@@ -59,22 +63,22 @@ class LeaderRetryTest {
 
   @Test
   void failsImmediatelyWhenTooManyRequestsWait() {
-    CompletableFuture<String> first = hold.call(this::attempt);
-    CompletableFuture<String> second = hold.call(this::attempt);
-    CompletableFuture<String> third = hold.call(this::attempt);
+    CompletableFuture<String> first = hold.call(GREEDY, this::attempt);
+    CompletableFuture<String> second = hold.call(GREEDY, this::attempt);
+    CompletableFuture<String> third = hold.call(GREEDY, this::attempt);
     assertThat(first).isNotDone();
     assertThat(second).isNotDone();
     assertThat(third).isCompletedExceptionally();
     refusal = null;
     time.advance(LIMIT);
     refusal = Reason.NO_LEADER;
-    assertThat(hold.call(this::attempt)).isNotDone();
+    assertThat(hold.call(GREEDY, this::attempt)).isNotDone();
   }
 
   @Test
   void doesNotRetryACallThatMayHaveSucceeded() {
     refusal = Reason.UNKNOWN;
-    CompletableFuture<String> answer = hold.call(this::attempt);
+    CompletableFuture<String> answer = hold.call(GREEDY, this::attempt);
     assertThat(answer).isCompletedExceptionally();
     time.advance(LIMIT);
     assertThat(attempts).isEqualTo(1);
@@ -83,7 +87,7 @@ class LeaderRetryTest {
   @Test
   void staysOnTheCallersThreadWhenThereIsNothingToWaitFor() {
     refusal = null;
-    assertThat(hold.call(this::attempt)).isCompletedWithValue("done");
+    assertThat(hold.call(GREEDY, this::attempt)).isCompletedWithValue("done");
     assertThat(time.pending()).isZero();
   }
 
@@ -92,5 +96,18 @@ class LeaderRetryTest {
     return refusal == null
         ? CompletableFuture.completedFuture("done")
         : CompletableFuture.failedFuture(new LogException(refusal, "as the test asked"));
+  }
+
+  @Test
+  void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
+    var shared = new LeaderRetry(time, time, new SeededRandomSource(1), LIMIT, 80);
+    assertThat(IntStream.range(0, 100).filter(_ -> !shared.call(GREEDY, this::attempt).isDone()))
+        .hasSize(70);
+
+    CompletableFuture<String> other = shared.call(OTHER, this::attempt);
+    refusal = null;
+    time.advance(LIMIT);
+
+    assertThat(other).isCompletedWithValue("done");
   }
 }

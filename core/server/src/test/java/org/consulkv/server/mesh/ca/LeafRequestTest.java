@@ -22,6 +22,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
@@ -83,7 +84,7 @@ class LeafRequestTest {
   }
 
   private IssuedLeaf issue(String pem) {
-    return authority.signRequest(LeafRequest.parse(pem), "corp.example");
+    return authority.signRequest(CallerId.SYSTEM, LeafRequest.parse(pem), "corp.example");
   }
 
   private List<X509Certificate> sign(String... names) throws Exception {

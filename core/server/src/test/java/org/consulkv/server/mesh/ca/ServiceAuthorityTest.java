@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
 import org.consulkv.pki.KeyEncryption;
@@ -35,6 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServiceAuthorityTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId OTHER = CallerId.ofToken("other");
   private static final String KEY_A = "A".repeat(43) + "=";
   private static final String KEY_B = "Q".repeat(43) + "=";
 
@@ -83,7 +86,7 @@ class ServiceAuthorityTest {
   @Test
   void namesAServiceOnlyByItsEscapedSpiffeId() throws Exception {
     X509Certificate leaf =
-        Issuer.parse(authority.signLeaf("we%62 é?", publicKey).chain().getFirst());
+        Issuer.parse(authority.signLeaf(OTHER, "we%62 é?", publicKey).chain().getFirst());
     String domain = "spiffe://" + authority.getOrCreate().trustDomain();
     assertThat(leaf.getSubjectAlternativeNames())
         .containsExactly(List.of(6, domain + "/ns/default/dc/dc1/svc/we%2562%20%C3%A9%3F"));
@@ -92,7 +95,7 @@ class ServiceAuthorityTest {
     assertThat(Issuer.parse(authority.getOrCreate().activeRoot()).getSubjectAlternativeNames())
         .containsExactly(List.of(6, domain));
     for (String name : List.of("", "*", "..", "a/svc/b", "a\n", "x".repeat(256))) {
-      assertThatThrownBy(() -> authority.signLeaf(name, publicKey))
+      assertThatThrownBy(() -> authority.signLeaf(OTHER, name, publicKey))
           .hasMessageContaining("service name");
     }
   }
@@ -102,7 +105,7 @@ class ServiceAuthorityTest {
     String old = authority.getOrCreate().activeRoot();
     authority.configure(
         settings("private_key", KeyPairs.sec1Pem(keys), "LeafCertTTL", "1h"), false);
-    List<String> chain = authority.signLeaf("web", publicKey).chain();
+    List<String> chain = authority.signLeaf(OTHER, "web", publicKey).chain();
     assertThat(hasIssued(authority.getOrCreate().activeRoot(), chain.get(0))).isTrue();
     assertThat(hasIssued(chain.get(1), chain.get(0))).isTrue();
     assertThat(hasIssued(old, chain.get(1))).isTrue();
@@ -113,7 +116,7 @@ class ServiceAuthorityTest {
     time.advance(Duration.ofHours(2));
     authority.maintain();
     assertThat(authority.getOrCreate().roots()).hasSize(1);
-    assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
+    assertThat(authority.signLeaf(OTHER, "web", publicKey).chain()).hasSize(1);
   }
 
   @ParameterizedTest
@@ -214,11 +217,12 @@ class ServiceAuthorityTest {
     authority.maintain();
     assertThat(authority.getOrCreate()).isEqualTo(configured);
     assertThat(
-            PublicCertificate.of(authority.signLeaf("web", publicKey).chain().getFirst())
+            PublicCertificate.of(authority.signLeaf(OTHER, "web", publicKey).chain().getFirst())
                 .notAfter())
         .isEqualTo(PublicCertificate.of(root).notAfter());
     time.advance(Duration.ofHours(2));
-    assertThatThrownBy(() -> authority.signLeaf("web", publicKey)).hasMessageContaining("expired");
+    assertThatThrownBy(() -> authority.signLeaf(OTHER, "web", publicKey))
+        .hasMessageContaining("expired");
   }
 
   @Test
@@ -229,7 +233,7 @@ class ServiceAuthorityTest {
         .hasMessageContaining("does not belong");
     assertThatThrownBy(() -> settings("RootCert", root + otherKey))
         .hasMessageContaining("one certificate");
-    String leaf = authority.signLeaf("web", publicKey).chain().getFirst();
+    String leaf = authority.signLeaf(OTHER, "web", publicKey).chain().getFirst();
     assertThatThrownBy(() -> settings("RootCert", leaf)).hasMessageContaining("not a CA");
   }
 
@@ -264,9 +268,9 @@ class ServiceAuthorityTest {
     assertThat(
             hasIssued(
                 authority.getOrCreate().activeRoot(),
-                encryptedWith(KEY_B).signLeaf("web", publicKey).chain().getFirst()))
+                encryptedWith(KEY_B).signLeaf(OTHER, "web", publicKey).chain().getFirst()))
         .isTrue();
-    assertThatThrownBy(() -> encryptedWith(KEY_A).signLeaf("web", publicKey))
+    assertThatThrownBy(() -> encryptedWith(KEY_A).signLeaf(OTHER, "web", publicKey))
         .hasMessageContaining("connect.ca_encryption_keys");
   }
 
@@ -278,28 +282,28 @@ class ServiceAuthorityTest {
         .hasMessageContaining("ForceWithoutCrossSigning");
     assertThat(authority.getOrCreate()).isEqualTo(before);
     authority.configure(other, true);
-    assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
+    assertThat(authority.signLeaf(OTHER, "web", publicKey).chain()).hasSize(1);
   }
 
   @Test
   void limitsTheRateOfSignatures() {
     authority.configure(settings("CSRMaxPerSecond", "0.5"), false);
-    Signed _ = authority.signLeaf("web", publicKey);
+    Signed _ = authority.signLeaf(OTHER, "web", publicKey);
     time.advance(Duration.ofSeconds(1));
-    assertThatThrownBy(() -> authority.signLeaf("web", publicKey))
+    assertThatThrownBy(() -> authority.signLeaf(OTHER, "web", publicKey))
         .hasMessageContaining("Rate limit");
     time.advance(Duration.ofSeconds(2));
-    assertThat(authority.signLeaf("web", publicKey).chain()).hasSize(1);
+    assertThat(authority.signLeaf(OTHER, "web", publicKey).chain()).hasSize(1);
   }
 
   @Test
   void limitsConcurrentSignatures() {
     var limiter = new SigningLimiter();
     CaSettings one = settings("CSRMaxConcurrent", "1", "CSRMaxPerSecond", "0");
-    limiter.acquire(one, 0);
-    assertThatThrownBy(() -> limiter.acquire(one, 0)).hasMessageContaining("Rate limit");
-    limiter.release();
-    limiter.acquire(one, 0);
+    limiter.acquire(OTHER, one, 0);
+    assertThatThrownBy(() -> limiter.acquire(OTHER, one, 0)).hasMessageContaining("Rate limit");
+    limiter.release(OTHER);
+    limiter.acquire(OTHER, one, 0);
   }
 
   @Test
@@ -350,7 +354,7 @@ class ServiceAuthorityTest {
                 random);
     ServiceCa _ = with.apply(KEY_A).getOrCreate();
     with.apply(KEY_B).configure(CaSettings.DEFAULT, true);
-    assertThat(with.apply(KEY_B).signLeaf("web", publicKey).chain()).hasSize(2);
+    assertThat(with.apply(KEY_B).signLeaf(OTHER, "web", publicKey).chain()).hasSize(2);
   }
 
   private final class DirectClient implements CaClient {
@@ -368,5 +372,25 @@ class ServiceAuthorityTest {
     public CompletableFuture<Signed> signIntermediate(String token, String type, Bytes key) {
       return CompletableFuture.completedFuture(authority.signIntermediate(type, key));
     }
+  }
+
+  @Test
+  void signsForASecondCallerWhileOneAsksMoreOftenThanTheRateAllows() {
+    var limiter = new SigningLimiter();
+    CaSettings fifty = settings("CSRMaxPerSecond", "50");
+    int signed = 0;
+    for (long millis = 0; millis < 10_000; millis++) {
+      long nowNanos = millis * 1_000_000;
+      try {
+        limiter.acquire(GREEDY, fifty, nowNanos);
+        signed++;
+      } catch (ApiException refused) {
+        assertThat(refused).hasMessageContaining("Rate limit");
+      }
+      if (millis % 500 == 499) {
+        limiter.acquire(OTHER, fifty, nowNanos);
+      }
+    }
+    assertThat(signed).isBetween(420, 450);
   }
 }
