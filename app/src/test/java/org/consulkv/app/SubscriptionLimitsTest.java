@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import org.consulkv.app.GrpcSubscriber.Call;
 import org.consulkv.consulrpc.method.ConsulMethods;
 import org.consulkv.consulrpc.subscribe.Subscriptions;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -86,6 +87,11 @@ class SubscriptionLimitsTest {
     @Override
     public long restoreIndex() {
       return 0;
+    }
+
+    @Override
+    public CallerId identify(String secret, CallerId address) {
+      return secret.isEmpty() ? address : CallerId.ofToken(secret);
     }
   }
 
@@ -194,6 +200,22 @@ class SubscriptionLimitsTest {
     for (Call call : calls) {
       assertThat(summary(call.event())).isEqualTo("end of snapshot");
     }
+  }
+
+  @Test
+  void servesASecondTokenOfAnAgentWhoseFirstHasTakenAllItCan() throws Exception {
+    byte[] greedy = request("web", "greedy").toByteArray();
+    List<Call> calls =
+        IntStream.range(0, MAX_STREAMS - 1).mapToObj(_ -> client.subscribe(greedy)).toList();
+    for (Call call : calls) {
+      assertThat(summary(call.event())).isEqualTo("end of snapshot");
+    }
+    assertThat(summary(client.subscribe(greedy).event())).isEqualTo("end of snapshot");
+    assertThat(client.subscribe(greedy).status()).startsWith("RESOURCE_EXHAUSTED");
+
+    Call other = client.subscribe(request("web", "other").toByteArray());
+
+    assertThat(summary(other.event())).isEqualTo("end of snapshot");
   }
 
   @Test

@@ -95,6 +95,14 @@ class FailureAdviceTest {
 
   @ParameterizedTest
   @MethodSource("commands")
+  void explainsARefusalUnderOverload(String command) throws InterruptedException {
+    agent.otherwise(429, "too many writes of this caller are waiting");
+    assertThat(failure(command, agent.address()))
+        .contains("too many writes", "exceeded its share or a limit");
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
   void explainsAnAgentThatSpeaksTls(String command) throws InterruptedException {
     agent.otherwise(400, "Client sent an HTTP request to an HTTPS server.\n");
     assertThat(failure(command, agent.address()))

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
+import org.consulkv.server.cluster.operator.LoadOperations;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.testkit.machine.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +85,28 @@ class EventStreamTest {
         .startsWith("data: {\"Type\":\"put\"")
         .contains("\"PrevIndex\":" + first, "\"Flags\":18446744073709551615", "\"Value\":\"Mg==\"");
     assertThat(stream.line()).isEmpty();
+  }
+
+  @Test
+  void pausesWhileTheLimitOfItsTokenRefusesPolls() throws IOException {
+    String secret = SECURED.token("key_prefix \"limited\" { policy = \"read\" }");
+    String accessor =
+        StreamClient.JSON
+            .readTree(SECURED.send(secret, "GET", "/v1/acl/token/self", "").text())
+            .path("AccessorID")
+            .asText();
+    SECURED
+        .server
+        .gateway()
+        .execute(Envelope.ofSystem(), new LoadOperations.SetLimit(accessor, 1))
+        .join();
+    StreamClient stream = open(SECURED.client(), "/v1/kv/limited?token=" + secret, NDJSON);
+    stream.next("result"); // has used up the limit, so the next poll is refused
+    Await.until(() -> SECURED.parked() == 1);
+
+    put(SECURED, "kv/limited", "1");
+
+    assertThat(stream.next("result").path("Status").asInt()).isEqualTo(200);
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.consulkv.node.router;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.Turns;
@@ -10,7 +11,6 @@ import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Envelope;
-import org.jspecify.annotations.Nullable;
 
 /// Runs the parts of calls whose time grows with the state or the request. They use at most half of
 /// the processors, and neither a network thread nor a thread of the log. Tasks must not block.
@@ -31,12 +31,18 @@ public final class CallWorkers {
 
   /// Runs the first step of a call in its caller's turn. The result fails with an [Overload] error
   /// if the queue is full or the wait is too long; the step has not run then.
-  public static <T extends @Nullable Object> CompletableFuture<T> start(
-      CallerId caller, Supplier<T> step) {
+  public static CompletableFuture<Void> start(CallerId caller, Runnable step) {
     // A copy, because cancelling the call must not free the slot of a step that continues.
     return TURNS
-        .run(caller, () -> CompletableFuture.supplyAsync(step, Thread::startVirtualThread))
+        .run(caller, () -> CompletableFuture.runAsync(step, Thread::startVirtualThread))
         .copy();
+  }
+
+  /// As [#start], for a step whose result comes later. Its turn ends when it returns.
+  public static <T> CompletableFuture<T> compose(
+      CallerId caller, Supplier<CompletableFuture<T>> step) {
+    var started = new AtomicReference<CompletableFuture<T>>();
+    return start(caller, () -> started.set(step.get())).thenCompose(_ -> started.get());
   }
 
   /// Returns the executor for the later steps of a caller's calls.

@@ -156,8 +156,7 @@ public final class CatalogRpcHandler {
         : gateway
             .read(arrival, new SyncReads.MayWrite(), QueryOptions.DEFAULT)
             .thenCompose(
-                _ -> CallWorkers.start(arrival.callerId(), () -> change(arrival, peer, request)))
-            .thenCompose(Function.identity());
+                _ -> CallWorkers.compose(arrival.callerId(), () -> change(arrival, peer, request)));
   }
 
   private CompletableFuture<Bytes> change(Envelope arrival, RpcPeer peer, CatalogChange request) {

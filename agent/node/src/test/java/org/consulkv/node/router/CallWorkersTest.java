@@ -11,13 +11,15 @@ class CallWorkersTest {
   @Test
   void refusesTheBacklogOfOneCallerAndStartsTheCallOfAnother() {
     var proceed = new CompletableFuture<Boolean>();
-    CompletableFuture<Boolean> last = proceed;
+    CompletableFuture<?> last = proceed;
     CompletableFuture<String> other;
     try {
       for (int i = 0; i < 10_000 && !last.isDone(); i++) {
         last = CallWorkers.start(CallerId.ofToken("greedy"), proceed::join);
       }
-      other = CallWorkers.start(CallerId.ofToken("other"), () -> "served");
+      other =
+          CallWorkers.compose(
+              CallerId.ofToken("other"), () -> CompletableFuture.completedFuture("served"));
     } finally {
       proceed.complete(true);
     }

@@ -77,18 +77,12 @@ final class Call extends CallRequest implements Admission {
   /// Returns the encoded reply, which fails with an [RpcException].
   RunningCall start() {
     if (isLong()) {
-      failWith(
-          CallWorkers.start(
-              address(),
-              () -> {
-                attempt(this::begin);
-                return true;
-              }));
+      failWith(CallWorkers.start(address(), () -> attempt(this::begin)));
     } else {
-      boolean urgent = method.isForOperators() || method.name.equals("Session.Renew");
+
       failWith(
           methods.turns.run(
-              urgent ? address().reserve() : address(),
+              method.isEssential() ? address().reserve() : address(),
               () -> CompletableFuture.runAsync(() -> attempt(this::begin), loop)));
     }
     return running;
@@ -322,14 +316,15 @@ final class Call extends CallRequest implements Admission {
   private void deliver(Indexed<Result> result, Freshness freshness, CompletableFuture<Answer> to) {
     ReplicaStatus.Contact contact = methods.contact(freshness);
     // The step on the loop lets the translation add its steps before the worker runs them.
+    CallerId caller = envelope == null ? address() : envelope.callerId();
     Executor later = task -> loop.execute(() -> workers().execute(task));
     CompletableFuture<JsonBody> body =
-        AsyncErrors.attempt(() -> result.value().body(later, !method.writes));
+        AsyncErrors.attempt(() -> result.value().body(caller, later, !method.writes));
     if (body.state() == Future.State.SUCCESS
         && body.resultNow().length() > MemoryBudget.SMALL_BYTES) {
       JsonBody known = body.resultNow();
       OutputBudget.Charge queued =
-          OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(known, known.length()));
+          OutputBudget.PROCESS.charge(caller, 0, new OutputBudget.Shared(known, known.length()));
       body = CompletableFuture.supplyAsync(() -> known, later);
       var _ = body.thenRun(queued::end);
     }

@@ -88,7 +88,7 @@ final class KvMethods {
         "Sessions",
         SESSIONS,
         call -> new SessionOperations.OfNode(call.required("Node")));
-    methods.write("Session.Renew", KvMethods::renew);
+    methods.write("Session.Renew", KvMethods::renew).asHeartbeat();
   }
 
   private static Key key(JsonNode field) {

@@ -45,6 +45,7 @@ final class Method {
   Predicate<Call> ignoresToken = _ -> false;
   Consumer<Call> onArrival = _ -> {};
   @Nullable Consumer<Call> onSuccess;
+  private boolean isHeartbeat;
 
   /// Builds and runs the operations of a call whose caller is authenticated.
   interface Translation {
@@ -121,6 +122,17 @@ final class Method {
   Method onSuccess(Consumer<Call> action) {
     onSuccess = action;
     return this;
+  }
+
+  /// Marks a method that keeps a session alive.
+  Method asHeartbeat() {
+    isHeartbeat = true;
+    return this;
+  }
+
+  /// Whether calls use the second share of their caller until they have become an operation.
+  boolean isEssential() {
+    return isHeartbeat || isForOperators();
   }
 
   /// Whether operators need the method to inspect and repair an overloaded cluster.

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.WireEncoder;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
@@ -52,7 +53,8 @@ final class Result implements QueryEvaluator.Measured {
   /// `TOO_LARGE` if it is too long.
   ///
   /// @param refusable whether it may be refused while too much output waits
-  synchronized CompletableFuture<JsonBody> body(Executor workers, boolean refusable) {
+  synchronized CompletableFuture<JsonBody> body(
+      CallerId caller, Executor workers, boolean refusable) {
     if (body == null && !isLong) {
       body =
           JsonBody.write(content, MemoryBudget.SMALL_BYTES)
@@ -63,7 +65,7 @@ final class Result implements QueryEvaluator.Measured {
     if (body != null) {
       return body;
     }
-    if (refusable && OutputBudget.PROCESS.isExceeded()) {
+    if (refusable && OutputBudget.PROCESS.isExceeded() && !OutputBudget.PROCESS.spares(caller)) {
       return CompletableFuture.failedFuture(WireEncoder.tooLong());
     }
     JsonBody known = longBody == null ? null : longBody.get();
@@ -71,7 +73,7 @@ final class Result implements QueryEvaluator.Measured {
       return CompletableFuture.completedFuture(known);
     }
     OutputBudget.Charge queued =
-        OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(this, valueBytes));
+        OutputBudget.PROCESS.charge(caller, 0, new OutputBudget.Shared(this, valueBytes));
     CompletableFuture<JsonBody> written =
         CompletableFuture.supplyAsync(
             () -> JsonBody.write(content, MAX_BYTES).orElseThrow(WireEncoder::tooLong), workers);

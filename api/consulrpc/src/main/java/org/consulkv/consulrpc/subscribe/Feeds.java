@@ -3,9 +3,11 @@ package org.consulkv.consulrpc.subscribe;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,7 @@ import java.util.function.LongSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
 import org.consulkv.consulrpc.wire.WireDecoder;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
@@ -42,6 +45,8 @@ final class Feeds {
   interface Subscriber {
     RpcPeer peer();
 
+    CallerId caller();
+
     /// Reports the current instances. If they have changed, so has the index, upwards.
     void update(View view);
 
@@ -51,7 +56,11 @@ final class Feeds {
 
   private final Executor worker = WorkerThreads.of("subscriptions", 1);
   private final Map<Query, Feed> feeds = new HashMap<>();
-  private final SequencedSet<Feed> queued = new LinkedHashSet<>();
+
+  /// The feeds that wait to start a read, served round robin by caller. `Turns` would not do: a
+  /// feed must leave the queue with its last subscriber.
+  private final SequencedMap<CallerId, SequencedSet<Feed>> queued = new LinkedHashMap<>();
+
   private final Views views = new Views();
   private final RpcHandler source;
   private final LongSupplier restoreIndex;
@@ -63,7 +72,8 @@ final class Feeds {
   }
 
   void join(Query query, Subscriber subscriber) {
-    worker.execute(() -> feeds.computeIfAbsent(query, Feed::new).join(subscriber));
+    worker.execute(() ->
+        feeds.computeIfAbsent(query, _ -> new Feed(query, subscriber.caller())).join(subscriber));
   }
 
   /// @param freed runs on the worker, so that the subscriber counts while its tasks wait for that
@@ -88,7 +98,13 @@ final class Feeds {
   private void startNext() {
     running--;
     if (!queued.isEmpty()) {
-      queued.removeFirst().startRead();
+      Feed next = queued.firstEntry().getValue().getFirst();
+      next.dequeue();
+      SequencedSet<Feed> others = queued.get(next.owner);
+      if (others != null) {
+        queued.putLast(next.owner, others);
+      }
+      next.startRead();
     }
   }
 
@@ -98,6 +114,9 @@ final class Feeds {
   /// Threading: the worker.
   private final class Feed {
     private final Query query;
+
+    /// The caller of the first subscriber.
+    private final CallerId owner;
 
     /// Those that wait for the next read.
     private final SequencedSet<Subscriber> joining = new LinkedHashSet<>();
@@ -113,8 +132,16 @@ final class Feeds {
     private @Nullable RunningCall reading;
     private boolean blocks;
 
-    Feed(Query query) {
+    Feed(Query query, CallerId owner) {
       this.query = query;
+      this.owner = owner;
+    }
+
+    private void dequeue() {
+      SequencedSet<Feed> own = queued.get(owner);
+      if (own != null && own.remove(this) && own.isEmpty()) {
+        queued.remove(owner);
+      }
     }
 
     void join(Subscriber subscriber) {
@@ -142,10 +169,10 @@ final class Feeds {
       }
       blocks = false;
       if (members.isEmpty() && joining.isEmpty()) {
-        queued.remove(this);
+        dequeue();
         feeds.remove(query);
       } else if (running >= MAX_RUNNING) {
-        queued.add(this);
+        queued.computeIfAbsent(owner, _ -> new LinkedHashSet<>()).add(this);
       } else {
         startRead();
       }

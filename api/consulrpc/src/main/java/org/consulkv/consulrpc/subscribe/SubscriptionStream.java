@@ -49,7 +49,11 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
   private final Feeds feeds;
   private final RpcPeer peer;
   private final Account streams;
-  private final CallerId caller;
+  private final Subscriptions.ServerState server;
+
+  /// The address, until the request has named a valid token.
+  private CallerId caller;
+
   private int permits;
   private @Nullable Future<?> requestTimer;
   private @Nullable ByteBuf received;
@@ -59,7 +63,13 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
   private boolean writing;
   private boolean ended;
 
-  SubscriptionStream(Http2StreamChannel channel, Feeds feeds, RpcPeer peer, Account streams) {
+  SubscriptionStream(
+      Http2StreamChannel channel,
+      Feeds feeds,
+      RpcPeer peer,
+      Account streams,
+      Subscriptions.ServerState server) {
+    this.server = server;
     this.channel = channel;
     this.feeds = feeds;
     this.peer = peer;
@@ -87,20 +97,23 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
     if (!AsciiString.contentEquals(head.path(), PATH)
         || !AsciiString.contentEquals(head.method(), "POST")) {
       finish(GrpcStatus.UNIMPLEMENTED, "this server offers only " + PATH);
-    } else if (acquire(1)) {
+    } else if (acquire(caller, 1)) {
       received = Unpooled.buffer(0, MAX_REQUEST_BYTES);
       Runnable expire = () -> finish(GrpcStatus.DEADLINE_EXCEEDED, "the request did not arrive");
       requestTimer = channel.eventLoop().schedule(expire, REQUEST_SECONDS, TimeUnit.SECONDS);
     }
   }
 
-  /// Ends the call if the server has no room.
-  private boolean acquire(int more) {
-    if (!streams.tryReserve(caller, (long) more * PERMIT_BYTES)) {
+  /// Replaces the permits of this stream. Ends the call if the server has no room.
+  private boolean acquire(CallerId owner, int count) {
+    streams.release(caller, (long) permits * PERMIT_BYTES);
+    permits = 0;
+    caller = owner;
+    if (!streams.tryReserve(caller, (long) count * PERMIT_BYTES)) {
       finish(GrpcStatus.RESOURCE_EXHAUSTED, "this server has too many subscriptions");
       return false;
     }
-    permits += more;
+    permits = count;
     return true;
   }
 
@@ -136,7 +149,9 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
       finish(GrpcStatus.UNIMPLEMENTED, "this server does not support " + decoded.unsupported());
     } else if (decoded.query().service().isEmpty()) {
       finish(GrpcStatus.INVALID_ARGUMENT, "the request names no service");
-    } else if (acquire((int) (decoded.query().memoryBytes() / PERMIT_BYTES))) {
+    } else if (acquire(
+        server.identify(decoded.query().token(), caller),
+        1 + (int) (decoded.query().memoryBytes() / PERMIT_BYTES))) {
       stopReceiving();
       request = decoded;
       feeds.join(decoded.query(), this);
@@ -149,6 +164,11 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
       requestTimer.cancel(false);
       requestTimer = null;
     }
+  }
+
+  @Override
+  public CallerId caller() {
+    return caller;
   }
 
   @Override
@@ -211,7 +231,7 @@ final class SubscriptionStream extends SimpleChannelInboundHandler<Http2StreamFr
     var written = channel.writeAndFlush(data(events));
     if (!written.isDone()) {
       OutputBudget.Charge charge =
-          OutputBudget.PROCESS.charge(0, new OutputBudget.Shared(view, view.bytes()));
+          OutputBudget.PROCESS.charge(caller, 0, new OutputBudget.Shared(view, view.bytes()));
       var _ = charge.beginWait(() -> onLoop(this::close));
       written.addListener(_ -> charge.end());
     }

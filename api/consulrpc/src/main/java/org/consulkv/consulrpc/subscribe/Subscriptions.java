@@ -2,6 +2,7 @@ package org.consulkv.consulrpc.subscribe;
 
 import io.netty.channel.ChannelPipeline;
 import java.time.Duration;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.node.Agent;
@@ -9,6 +10,8 @@ import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.permission.Caller;
 
 /// The gRPC service through which agents of Consul 1.10 and later follow the instances of services.
 ///
@@ -32,6 +35,9 @@ public final class Subscriptions {
 
     /// A number that changes with each restore of a snapshot.
     long restoreIndex();
+
+    /// The caller of a subscription: its token if that is known to be valid, else its address.
+    CallerId identify(String secret, CallerId address);
   }
 
   private record Running(Server server, RequestGate gate) implements ServerState {
@@ -48,6 +54,12 @@ public final class Subscriptions {
     @Override
     public long restoreIndex() {
       return server.replica().restoreIndex();
+    }
+
+    @Override
+    public CallerId identify(String secret, CallerId address) {
+      Caller caller = server.gateway().immediateCaller(secret, QueryOptions.STALE);
+      return caller == null ? address : caller.from(address).id();
     }
   }
 
@@ -79,6 +91,6 @@ public final class Subscriptions {
       return;
     }
     new GrpcConnection(server, maxLeaderless)
-        .serve(pipeline, channel -> new SubscriptionStream(channel, feeds, peer, streams));
+        .serve(pipeline, channel -> new SubscriptionStream(channel, feeds, peer, streams, server));
   }
 }

@@ -12,9 +12,9 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether an HTTP/2 connection may have another stream. One stream is covered by the
-/// connection. Each further one counts in an [Account] if its caller has permissions and there is
-/// room, and otherwise as a connection of its address, as with HTTP/1. While a server is asked for
-/// the permissions, it counts in both, or waits if its address has no room.
+/// connection. Each further one counts for its caller in an [Account] if that has permissions and
+/// there is room, and otherwise as a connection of its address, as with HTTP/1. While a server is
+/// asked for the permissions, it counts in both, or waits if its address has no room.
 ///
 /// Threading: the connection's event loop.
 final class StreamAdmission {
@@ -25,7 +25,7 @@ final class StreamAdmission {
   private static final int TARGET_FACTOR = 16;
 
   private final @Nullable InetAddress client;
-  private final CallerId caller;
+  private final CallerId address;
   private final ConnectionsByAddress clients;
   private final BooleanSupplier limitsClients;
   private final Account budget;
@@ -35,7 +35,7 @@ final class StreamAdmission {
   StreamAdmission(
       Channel socket, ConnectionsByAddress clients, BooleanSupplier limitsClients, Account budget) {
     client = socket.remoteAddress() instanceof InetSocketAddress it ? it.getAddress() : null;
-    caller = CallerId.ofAddress(client == null ? "" : client.getHostAddress());
+    address = CallerId.ofAddress(client == null ? "" : client.getHostAddress());
     this.clients = clients;
     this.limitsClients = limitsClients;
     this.budget = budget;
@@ -46,7 +46,7 @@ final class StreamAdmission {
   /// @param hasBody whether a body follows the head
   /// @param decided called on the event loop when the wait of the ticket is over
   Ticket admit(ClientExchange exchange, String target, boolean hasBody, Runnable decided) {
-    var ticket = new Ticket();
+    var ticket = new Ticket(exchange);
     if (!connectionIsUsed) {
       connectionIsUsed = true;
       ticket.release = () -> connectionIsUsed = false;
@@ -60,12 +60,12 @@ final class StreamAdmission {
     if (client == null || !limitsClients.getAsBoolean()) {
       ticket.count(true, bytes);
     } else if (budget.tryReserve(
-        caller, bytes)) { // limits the questions to servers, which outlive a reset
+        address, bytes)) { // limits the questions to servers, which outlive a reset
       CompletableFuture<Boolean> permitted =
           exchange
               .handler()
               .hasAnyPermission()
-              .whenComplete((_, _) -> budget.release(caller, bytes));
+              .whenComplete((_, _) -> budget.release(address, bytes));
       ticket.pending = !permitted.isDone();
       ticket.count(!ticket.pending && permitted.join(), bytes);
       if (ticket.pending) {
@@ -79,11 +79,17 @@ final class StreamAdmission {
 
   /// The place of one stream in the limits.
   final class Ticket {
+    private final ClientExchange exchange;
+
     /// Ends the counting; null while the stream is not counted.
     private @Nullable Runnable release;
 
     /// Whether the caller's permissions are being looked up for a stream that is still open.
     private boolean pending;
+
+    private Ticket(ClientExchange exchange) {
+      this.exchange = exchange;
+    }
 
     /// Whether the request must wait, because it is neither admitted nor refused yet.
     boolean waits() {
@@ -112,6 +118,7 @@ final class StreamAdmission {
 
     private void count(boolean mayUseBudget, long bytes) {
       InetAddress limited = limitsClients.getAsBoolean() ? client : null;
+      CallerId caller = mayUseBudget ? exchange.handler().callerId(address) : address;
       if (mayUseBudget && budget.tryReserve(caller, bytes)) {
         countAs(() -> budget.release(caller, bytes));
       } else if (release == null && limited != null && clients.enter(limited)) {

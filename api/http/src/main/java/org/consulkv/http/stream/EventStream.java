@@ -165,7 +165,7 @@ public abstract sealed class EventStream implements PendingResponse
       // The caller's limit or share is the cause, so another agent would not help.
       failingSinceNanos = OptionalLong.empty();
       reply.release();
-      pollAfter(REFUSED_PAUSE.toNanos(), false);
+      pollAfter(REFUSED_PAUSE.toNanos(), true); // one that returns at once would use up the limit
     } else if (reply.status() >= 500 && mayRetry()) {
       reply.release();
       pollAfter(RETRY_PAUSE.toNanos(), false);

@@ -52,7 +52,8 @@ class ForwardedRequestHandlerTest {
 
       @Override
       public CallerId callerId(CallerId address) {
-        return target.endsWith("?token=known") ? CallerId.ofToken("known") : address;
+        CallerId caller = target.endsWith("?token=known") ? CallerId.ofToken("known") : address;
+        return target.startsWith("/v1/session/renew/") ? caller.reserve() : caller;
       }
 
       @Override

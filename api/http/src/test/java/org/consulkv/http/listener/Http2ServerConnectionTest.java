@@ -25,6 +25,7 @@ import java.util.zip.GZIPInputStream;
 import org.consulkv.config.AddressConfig;
 import org.consulkv.config.HttpConfig;
 import org.consulkv.http.listener.RawHttp2Client.Stream;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -90,6 +91,11 @@ class Http2ServerConnectionTest {
         return head.headers().contains("unresolved")
             ? resolved
             : CompletableFuture.completedFuture(head.headers().contains("token"));
+      }
+
+      @Override
+      public CallerId callerId(CallerId address) {
+        return CallerId.ofToken(head.headers().get("token", ""));
       }
 
       @Override
@@ -271,7 +277,7 @@ class Http2ServerConnectionTest {
     assertThat(parked.status()).isEqualTo(200);
     exchange.send(Response.text(200, "done"));
     assertThat(working.status()).isEqualTo(200);
-    assertClosed(client);
+    client.assertClosed();
     client.close();
     stopping.join();
   }
@@ -337,13 +343,14 @@ class Http2ServerConnectionTest {
   }
 
   @Test
-  void limitsTheStreamsOfOtherCallersByMemory() throws Exception {
+  void limitsTheStreamsOfEachTokenByMemory() throws Exception {
     RawHttp2Client client = client(WIDE);
     for (int i = 0; i < 100; i++) {
       client.get("/park", "token", "t");
     }
     assertThat(client.get("/a", "token", "t").status()).isEqualTo(429);
     assertThat(echo.parked).hasSizeBetween(4 * CONNECTIONS, 50);
+    assertThat(client.get("/a", "token", "other").status()).isEqualTo(200);
   }
 
   @Test
@@ -412,7 +419,7 @@ class Http2ServerConnectionTest {
     MemoryBudget.Transfer other = input.begin(() -> {});
     other.reserve(200_000);
     other.end();
-    assertClosed(client);
+    client.assertClosed();
   }
 
   @ParameterizedTest
@@ -488,11 +495,5 @@ class Http2ServerConnectionTest {
     assertThat(put.send(new byte[length], true).awaitReset())
         .isEqualTo(Http2Error.PROTOCOL_ERROR.code());
     assertThat(handled).hasValue(0);
-  }
-
-  private static void assertClosed(RawHttp2Client client) {
-    assertThatThrownBy(() -> client.readUntil(() -> false))
-        .isInstanceOf(IOException.class)
-        .isNotInstanceOf(SocketTimeoutException.class);
   }
 }

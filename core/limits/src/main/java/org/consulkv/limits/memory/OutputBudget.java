@@ -97,8 +97,12 @@ public final class OutputBudget {
   /// Whether another long response to this caller may begin.
   public synchronized boolean hasRoom(CallerId caller) {
     closeStalled();
-    return heldBytes() < 2 * limitBytes
-        || (heldBytes() <= 3 * limitBytes && isLight(caller) && hasHeavyCaller());
+    return heldBytes() < 2 * limitBytes || spares(caller);
+  }
+
+  /// Whether the caller is a bystander, and there is still room for those.
+  public synchronized boolean spares(CallerId caller) {
+    return heldBytes() <= 3 * limitBytes && isLight(caller) && hasHeavyCaller();
   }
 
   /// [CallerId#SYSTEM] stands for all responses whose caller is unknown, so it is never spared.

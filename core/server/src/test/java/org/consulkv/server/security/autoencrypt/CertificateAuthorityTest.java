@@ -6,11 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.pki.CertificateRequest;
 import org.consulkv.pki.Issuer;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.ca.CaCommand;
 import org.consulkv.state.ca.CaRoot;
 import org.junit.jupiter.api.Test;
@@ -72,5 +79,36 @@ class CertificateAuthorityTest {
         .join();
 
     assertThat(authority.trustedRoot()).contains(first);
+  }
+
+  @Test
+  void signsForASecondCallerWhileOneHasTakenAllItCan() throws Exception {
+    var proceed = new CompletableFuture<Long>();
+    var slow =
+        new CertificateAuthority(
+            node.server.writes(), node.store::snapshot, node.log::leads, node.time, proceed::join);
+    String root = sign(3);
+    var sign =
+        new CertificateAuthority.Sign(
+            slow,
+            "a",
+            CertificateRequest.ofAgent("a", List.of("a"), List.of(), Duration.ofDays(3)),
+            Bytes.owning(Issuer.newKeys().getPublic().getEncoded()));
+    Function<String, CompletableFuture<CertificateAuthority.Signed>> from =
+        ip ->
+            node.server
+                .gateway()
+                .execute(
+                    Envelope.of(
+                        Caller.unrestricted(AuditTrail.NONE, CallerId.ofAddress(ip)),
+                        Runnable::run),
+                    sign);
+
+    long admitted = IntStream.range(0, 40).filter(_ -> !from.apply("10.0.0.1").isDone()).count();
+    var other = from.apply("10.0.0.2");
+    proceed.complete(generation);
+
+    assertThat(admitted).isEqualTo(28);
+    assertThat(other.join().root()).isEqualTo(root);
   }
 }
