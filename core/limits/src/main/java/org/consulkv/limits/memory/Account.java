@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.consulkv.limits.caller.CallerId;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the bytes of one share of the heap, or [slots][#ofSlots], by caller.
 ///
@@ -26,6 +27,7 @@ public final class Account {
   private final LongSupplier limit;
   private final boolean countsSlots;
   private final Map<CallerId, Holding> callers = new HashMap<>();
+  private @Nullable CallerId lastEmpty;
   private long systemBytes;
   private volatile long usedBytes;
 
@@ -99,7 +101,20 @@ public final class Account {
     Holding holding = callers.computeIfAbsent(caller, _ -> new Holding());
     holding.bytes += bytes;
     if (holding.bytes == 0) {
+      forget(caller);
+    }
+  }
+
+  /// An account of slots keeps the last empty entry, so that a caller who takes and returns one
+  /// slot again and again allocates nothing.
+  private void forget(CallerId caller) {
+    if (!countsSlots) {
       callers.remove(caller);
+    } else if (!caller.equals(lastEmpty)) {
+      if (lastEmpty != null && usedBytes(lastEmpty) == 0) {
+        callers.remove(lastEmpty);
+      }
+      lastEmpty = caller;
     }
   }
 
@@ -131,6 +146,7 @@ public final class Account {
   /// Returns the caller that holds most, other than [CallerId#SYSTEM]. Visits all callers.
   public synchronized Optional<CallerId> heaviest() {
     return callers.entrySet().stream()
+        .filter(entry -> entry.getValue().bytes > 0)
         .max((one, other) -> Long.compare(one.getValue().bytes, other.getValue().bytes))
         .map(Map.Entry::getKey);
   }
