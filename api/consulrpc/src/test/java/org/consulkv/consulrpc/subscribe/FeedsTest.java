@@ -3,8 +3,11 @@ package org.consulkv.consulrpc.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -45,14 +48,45 @@ class FeedsTest {
     }
   }
 
+  @Test
+  void readsForASecondCallerBeforeTheBacklogOfTheFirst() {
+    var proceed = new CompletableFuture<Boolean>();
+    List<Boolean> readsOfWeb = new CopyOnWriteArrayList<>();
+    var feeds =
+        new Feeds(
+            request -> {
+              readsOfWeb.add(request.toUtf8().contains("web"));
+              return proceed.thenCompose(_ -> refusing.answer(request));
+            },
+            () -> 1);
+    for (int i = 0; i < 100; i++) {
+      var _ = join(feeds, new Query("service-" + i, false, "dc1", "greedy"), () -> {});
+    }
+    CompletableFuture<GrpcStatus> other = join(feeds, () -> {});
+
+    proceed.complete(true);
+
+    assertThat(other).succeedsWithin(TIMEOUT);
+    assertThat(readsOfWeb.indexOf(true)).isEqualTo(33);
+  }
+
   private static CompletableFuture<GrpcStatus> join(Feeds feeds, Runnable atEnd) {
+    return join(feeds, WEB, atEnd);
+  }
+
+  private static CompletableFuture<GrpcStatus> join(Feeds feeds, Query query, Runnable atEnd) {
     var ended = new CompletableFuture<GrpcStatus>();
     feeds.join(
-        WEB,
+        query,
         new Feeds.Subscriber() {
           @Override
           public RpcPeer peer() {
             return RpcPeer.SELF;
+          }
+
+          @Override
+          public CallerId caller() {
+            return CallerId.ofToken(query.token());
           }
 
           @Override
