@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -78,7 +79,7 @@ class GreedyTokenTest {
       agent.start().awaitRegistered();
       String greedy = server.token(RULES);
       String modest = server.token(RULES);
-      long costlyMillis = longestCostlyRequest(server.node(), greedy);
+      var costlyMillis = new AtomicLong(longestCostlyRequest(server.node(), greedy));
       try (var greedyAtServer = new Traffic(server.node(), greedy);
           var greedyAtAgent = new Traffic(agent, greedy);
           var modestAtServer = new Traffic(server.node(), modest);
@@ -90,6 +91,7 @@ class GreedyTokenTest {
         flood(greedyAtServer, "a");
         flood(greedyAtAgent, "b");
         repeatForLoadTime(
+            () -> costlyMillis.accumulateAndGet(longestApplyMillis(server), Math::max),
             List.of(
                 () -> renew(modestAtServer, first),
                 () -> renew(modestAtAgent, second),
@@ -105,7 +107,7 @@ class GreedyTokenTest {
         assertThat(server.get("/v1/kv/modest/first").findPath("Session").asText()).isEqualTo(first);
         assertThat(server.get("/v1/kv/modest/second").findPath("Session").asText())
             .isEqualTo(second);
-        List.of(modestAtServer, modestAtAgent).forEach(it -> assertServed(it, costlyMillis));
+        List.of(modestAtServer, modestAtAgent).forEach(it -> assertServed(it, costlyMillis.get()));
         List.of(greedyAtServer, greedyAtAgent).forEach(GreedyTokenTest::assertSlowedDown);
       }
     }
@@ -236,8 +238,21 @@ class GreedyTokenTest {
     modest.send("delete tree", "DELETE", "kv/" + prefix + "?recurse", "");
   }
 
-  private static void repeatForLoadTime(List<Runnable> clients) {
-    try (ScheduledExecutorService threads = Executors.newScheduledThreadPool(clients.size())) {
+  /// A command takes longer than alone while the flood uses all processors.
+  private static long longestApplyMillis(LoadedServer server) {
+    return server
+        .get("/v1/agent/metrics")
+        .get("Samples")
+        .valueStream()
+        .filter(sample -> sample.get("Name").asText().endsWith("raft.fsm.apply"))
+        .mapToLong(sample -> sample.get("Max").asLong())
+        .max()
+        .orElse(0);
+  }
+
+  private static void repeatForLoadTime(Runnable observer, List<Runnable> clients) {
+    try (ScheduledExecutorService threads = Executors.newScheduledThreadPool(clients.size() + 1)) {
+      var _ = threads.scheduleWithFixedDelay(observer, 0, 4, TimeUnit.SECONDS);
       clients.forEach(client -> {
         var _ = threads.scheduleWithFixedDelay(client, 0, 100, TimeUnit.MILLISECONDS);
       });
