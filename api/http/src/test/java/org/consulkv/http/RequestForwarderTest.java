@@ -211,6 +211,9 @@ class RequestForwarderTest {
       Answer answer = client.get("/v1/kv/a?dc=nowhere").answer();
       assertThat(answer.status()).isEqualTo(500);
       assertThat(answer.text()).isEqualTo("No path to datacenter");
+      String body = "{\"Datacenter\":\"dc1\",\"Node\":\"n\",\"Address\":\"10.0.0.9\"}";
+      assertThat(client.put("/v1/catalog/register?dc=nowhere", body).answer().text())
+          .isEqualTo("No path to datacenter");
     }
   }
 

@@ -94,7 +94,7 @@ public final class RegisterRoutes {
     RegisterBody<C> body = request.decode(reader);
     var change = new CatalogWrites.Change(body.command(), false);
     request.caller().audit().concerns(change::resources); // also if it is forwarded
-    request.envelope().addressedTo(body.datacenter());
+    request.addressTo(body.datacenter());
     request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }
 }

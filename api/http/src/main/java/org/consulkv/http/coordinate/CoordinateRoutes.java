@@ -95,7 +95,7 @@ public final class CoordinateRoutes {
         new CoordinateOperations.Update(
             request.capabilities().coordinates(), body.coordinate(), false);
     request.caller().audit().concerns(update::resources); // also if it is forwarded
-    request.envelope().addressedTo(body.datacenter());
+    request.addressTo(body.datacenter());
     request.run(update, _ -> request.ok());
   }
 }

@@ -185,6 +185,14 @@ public final class ApiRequest implements Admission {
     api.gateway().requireDatacenter(envelope());
   }
 
+  /// Applies the datacenter that the body names, unless the parameters name an unknown one.
+  ///
+  /// @param datacenter empty if it names none
+  public void addressTo(String datacenter) {
+    requireDatacenter();
+    envelope().addressedTo(datacenter);
+  }
+
   /// Addresses the request to another datacenter. The first `dc` parameter takes precedence.
   public void redirectTo(String datacenter) {
     String[] parts = target.split("\\?", 2);
