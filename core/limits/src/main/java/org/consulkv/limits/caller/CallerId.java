@@ -1,5 +1,7 @@
 package org.consulkv.limits.caller;
 
+import org.jspecify.annotations.Nullable;
+
 /// Identifies the caller whose share of a pool or queue a request uses. It contains no secret.
 ///
 /// @param name the accessor, the IP address, or the name of the agent that has forwarded the
@@ -29,5 +31,16 @@ public record CallerId(Kind kind, String name) {
   /// do not wait behind its other requests, and a flood of them takes only this share.
   public CallerId reserve() {
     return kind == Kind.SYSTEM ? this : new CallerId(kind, name + " (reserve)");
+  }
+
+  // Every request needs these two. The generated ones are slow until they are fully compiled.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof CallerId id && kind == id.kind && name.equals(id.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
   }
 }

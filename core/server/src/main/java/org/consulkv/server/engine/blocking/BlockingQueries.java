@@ -170,7 +170,7 @@ public final class BlockingQueries {
     }
     if (!group.open(watches, evaluation)) {
       group.leave(member);
-      ended(waiter);
+      ended(waiter.caller(), 1);
       return null;
     }
     return member;
@@ -227,8 +227,8 @@ public final class BlockingQueries {
     }
   }
 
-  void ended(Waiter<?> waiter) {
-    parked.release(waiter.caller(), 1);
+  void ended(CallerId caller, int waiters) {
+    parked.release(caller, waiters);
   }
 
   /// Registers the group for its query; false if there is another one.

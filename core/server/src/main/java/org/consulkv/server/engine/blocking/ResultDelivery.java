@@ -54,31 +54,51 @@ final class ResultDelivery<R> implements Runnable {
 
   @Override
   public void run() {
-    WaitingCall<R> member = next;
-    for (int i = 0; i < SLICE && member != null; i++) {
+    WaitingCall<R> member = endSlice();
+    while (member != null) {
       WaitingCall<R> following = take(member);
-      if (member.end()) {
-        engine.ended(member.waiter());
-        answer(member.waiter());
-      }
+      answer(member.waiter());
       member = following;
     }
-    next = member;
-    if (member != null) {
+    if (next != null) {
       start();
     }
   }
 
   private void drop() {
-    WaitingCall<R> member = next;
-    next = null;
-    while (member != null) {
-      WaitingCall<R> following = take(member);
-      if (member.end()) {
-        engine.ended(member.waiter());
-      }
-      member = following;
+    while (next != null) {
+      endSlice();
     }
+  }
+
+  /// Ends the next waits, and returns the chain of those that had not ended before. Neighbours with
+  /// the same caller return their slots together, because all executors share the account's lock.
+  private @Nullable WaitingCall<R> endSlice() {
+    WaitingCall<R> first = null;
+    WaitingCall<R> last = null;
+    int slots = 0;
+    for (int i = 0; i < SLICE && next != null; i++) {
+      WaitingCall<R> member = next;
+      next = take(member);
+      if (!member.end()) {
+        continue;
+      }
+      if (last == null) {
+        first = member;
+      } else {
+        last.next = member;
+        if (!last.waiter().caller().equals(member.waiter().caller())) {
+          engine.ended(last.waiter().caller(), slots);
+          slots = 0;
+        }
+      }
+      last = member;
+      slots++;
+    }
+    if (last != null) {
+      engine.ended(last.waiter().caller(), slots);
+    }
+    return first;
   }
 
   /// Unlinks a waiter, so that a reference to it does not keep the others in memory.

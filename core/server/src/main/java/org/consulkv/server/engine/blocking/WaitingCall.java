@@ -46,7 +46,7 @@ final class WaitingCall<R> implements ParkedQuery {
   public void expire() {
     if (end()) {
       group.leave(this);
-      group.engine().ended(waiter);
+      group.engine().ended(waiter.caller(), 1);
       Indexed<R> current;
       try {
         current = QueryEvaluator.ifShort(() -> group.current(QueryLength.SHORT));
@@ -67,7 +67,7 @@ final class WaitingCall<R> implements ParkedQuery {
   public void cancel() {
     if (end()) {
       group.leave(this);
-      group.engine().ended(waiter);
+      group.engine().ended(waiter.caller(), 1);
     }
   }
 }

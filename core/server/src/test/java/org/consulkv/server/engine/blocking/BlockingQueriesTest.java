@@ -57,6 +57,17 @@ class BlockingQueriesTest {
   }
 
   @Test
+  void returnsTheSlotsOfEachCaller() {
+    node.put("a", "1");
+    for (CallerId caller : List.of(GREEDY, GREEDY, OTHER, GREEDY, OTHER, OTHER)) {
+      queries.ask(Get.of("a"), indexOf("a"), new RecordingWaiter<>(loop, caller));
+    }
+    node.put("a", "2");
+    loop.run();
+    assertNobodyWaits();
+  }
+
+  @Test
   void answersOnTheWaitersEventLoop() {
     node.put("a", "1");
     queries.ask(Get.of("a"), indexOf("a"), asker);
