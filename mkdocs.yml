@@ -87,6 +87,7 @@ nav:
       - Web interface in detail: reference/web-interface.md
       - Installation in detail: reference/install.md
       - Monitoring in detail: reference/monitoring.md
+      - Load and rate limits: reference/load.md
       - Sizing in detail: reference/sizing.md
       - Security in detail: reference/security.md
       - Service identity in detail: reference/service-identity.md
