@@ -14,12 +14,13 @@ import java.util.concurrent.locks.LockSupport;
 ///
 /// Threading: confined to one thread.
 final class Client implements AutoCloseable {
-  private static final long START_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(150);
+  private static final long START_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(600);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final SocketChannel channel;
   private final ByteBuffer received = ByteBuffer.allocateDirect(1 << 16);
   private final ResponseParser answer = new ResponseParser();
+  private long responseBytes;
 
   private Client(SocketChannel channel) {
     this.channel = channel;
@@ -61,12 +62,13 @@ final class Client implements AutoCloseable {
   }
 
   int await() throws IOException {
+    responseBytes = 0;
     do {
       received.clear();
       if (channel.read(received) < 0) {
         throw new EOFException("the server closed the connection");
       }
-      received.flip();
+      responseBytes += received.flip().remaining();
     } while (!answer.feed(received));
     return answer.status();
   }
@@ -74,6 +76,11 @@ final class Client implements AutoCloseable {
   /// `X-Consul-Index` of the last response.
   long index() {
     return answer.index();
+  }
+
+  /// The length of the last response, with its headers.
+  long responseBytes() {
+    return responseBytes;
   }
 
   /// Sends a request that must succeed.

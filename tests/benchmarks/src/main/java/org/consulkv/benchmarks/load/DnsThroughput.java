@@ -17,6 +17,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
 
   enum Type {
     A(1),
+    PTR(12),
     SRV(33);
 
     private final int number;
@@ -67,7 +68,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
 
   private final class Run implements AutoCloseable {
     private final Selector selector = Selector.open();
-    private final ByteBuffer question = question(type);
+    private final ByteBuffer question = ByteBuffer.allocateDirect(512).put(question(type)).flip();
     private final ByteBuffer received = ByteBuffer.allocateDirect(1 << 16);
     private Histogram latencies = new Histogram();
     private long endNanos;
@@ -158,10 +159,14 @@ record DnsThroughput(int instances, Type type) implements Workload {
 
   /// A question with an EDNS record that allows large responses.
   static ByteBuffer question(Type type) {
-    ByteBuffer message = ByteBuffer.allocateDirect(512);
+    return question(ServiceWorkloads.NAME + ".service.consul", type);
+  }
+
+  static ByteBuffer question(String name, Type type) {
+    ByteBuffer message = ByteBuffer.allocate(512);
     message.putShort((short) 7).putShort((short) 0x0100);
     message.putShort((short) 1).putShort((short) 0).putShort((short) 0).putShort((short) 1);
-    for (String label : (ServiceWorkloads.NAME + ".service.consul").split("\\.", -1)) {
+    for (String label : name.split("\\.", -1)) {
       message.put((byte) label.length()).put(label.getBytes(ISO_8859_1));
     }
     message.put((byte) 0).putShort((short) type.number).putShort((short) 1);

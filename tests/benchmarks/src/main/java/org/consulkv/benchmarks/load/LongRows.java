@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// The rows that take minutes, and therefore run only when they are named. System properties make
-/// them smaller for a trial: `keys`, `agents`, `watchers`, and `seconds` for the rows that have a
-/// fixed duration.
+/// them smaller for a trial: `keys`, `instances`, `agents`, `watchers`, and `seconds` for the rows
+/// that have a fixed duration.
 final class LongRows {
   static Map<String, Workload> all() {
     int keys = Integer.getInteger("keys", 1_000_000);
@@ -21,6 +21,8 @@ final class LongRows {
     rows.put(
         "fleet",
         FleetEvents.of(Integer.getInteger("agents", 1_000), Integer.getInteger("slowdown", 1)));
+    var catalog = new LargeCatalog(Integer.getInteger("instances", 1_000_000));
+    rows.put("million-instances", new MillionInstances(catalog, Integer.getInteger("watchers", 4)));
     int checked = Integer.getInteger("keys", 10_000);
     rows.put("10000-keys-one-check", new KeysOfOneCheck(checked));
     rows.put(

@@ -64,15 +64,23 @@ final class Requests {
   }
 
   private static Numbered withBody(String method, String path, String body) {
-    String text =
-        method
-            + " "
-            + path
-            + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: "
-            + body.length()
-            + "\r\n\r\n"
-            + body;
+    String text = text(method, path, body);
     return new Numbered(bytes(text), text);
+  }
+
+  private static String text(String method, String path, String body) {
+    return method
+        + " "
+        + path
+        + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: "
+        + body.length()
+        + "\r\n\r\n"
+        + body;
+  }
+
+  /// A write that is sent once. Unlike [#withBody], it takes no native memory.
+  static ByteBuffer putOnce(String path, String body) {
+    return ByteBuffer.wrap(text("PUT", path, body).getBytes(ISO_8859_1));
   }
 
   static ByteBuffer bytes(String text) {

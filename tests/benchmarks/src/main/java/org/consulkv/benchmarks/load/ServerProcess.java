@@ -274,6 +274,17 @@ final class ServerProcess implements AutoCloseable {
     return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
   }
 
+  /// The bytes that the open connections of its server port have delivered to other agents. Needs
+  /// `ss`, from iproute2.
+  long bytesSentToAgents() throws IOException {
+    String sockets = Programs.run(folder, List.of("ss", "-tinH", "sport", "=", ":" + serverPort));
+    return Pattern.compile("bytes_acked:(\\d+)")
+        .matcher(sockets)
+        .results()
+        .mapToLong(found -> Long.parseLong(found.group(1)))
+        .sum();
+  }
+
   /// Resident memory in bytes.
   long residentBytes() throws IOException {
     return statusBytes("VmRSS:");

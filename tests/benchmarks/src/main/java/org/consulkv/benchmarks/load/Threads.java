@@ -41,6 +41,10 @@ final class Threads {
         });
   }
 
+  boolean haveEnded() {
+    return ends.stream().allMatch(CompletableFuture::isDone);
+  }
+
   void join() throws IOException {
     try {
       CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).join();
