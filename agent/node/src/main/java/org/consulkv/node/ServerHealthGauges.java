@@ -20,7 +20,8 @@ final class ServerHealthGauges {
 
   static void register(
       Metrics metrics, Server server, ClusterMembership cluster, String datacenter) {
-    StateGauges.register(metrics, server.reads()::uncheckedSnapshot, datacenter);
+    StateGauges.register(
+        metrics, server.reads()::uncheckedSnapshot, server.store().digests(), datacenter);
     CallerGauges.register(metrics, server.load()::rates);
     metrics.gauge(GaugeMetric.RAFT_APPLIED_INDEX, () -> server.status().appliedIndex());
     metrics.gauge(GaugeMetric.RAFT_LAST_INDEX, () -> server.status().lastLogIndex());

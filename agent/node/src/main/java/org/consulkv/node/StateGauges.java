@@ -2,7 +2,7 @@ package org.consulkv.node;
 
 import java.util.List;
 import java.util.function.DoubleSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.consulkv.node.metrics.GaugeMetric;
@@ -10,13 +10,13 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
-import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.catalog.ServiceDigest;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
-import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
@@ -47,36 +47,23 @@ final class StateGauges {
 
   private StateGauges() {}
 
-  static void register(Metrics metrics, Supplier<Snapshot> state, String datacenter) {
+  static void register(
+      Metrics metrics, Supplier<Snapshot> state, CatalogDigests digests, String datacenter) {
+    metrics.gauge(GaugeMetric.STATE_NODES, () -> digests.nodeCount(state.get()), datacenter);
+    Function<ToIntFunction<Usage>, DoubleSupplier> usage =
+        part ->
+            counted(state, CatalogTables.SERVICES, now -> part.applyAsInt(Usage.of(now, digests)));
+    metrics.gauge(GaugeMetric.STATE_SERVICES, usage.apply(Usage::services), datacenter);
     metrics.gauge(
-        GaugeMetric.STATE_NODES,
-        counted(
-            state,
-            CatalogTables.NODES,
-            now -> CatalogQueries.nodes(now, WatchSet.NONE).value().size()),
-        datacenter);
-    metrics.gauge(
-        GaugeMetric.STATE_SERVICES,
-        counted(
-            state,
-            CatalogTables.SERVICES,
-            now -> CatalogQueries.services(now, WatchSet.NONE).value().size()),
-        datacenter);
-    metrics.gauge(
-        GaugeMetric.STATE_SERVICE_INSTANCES,
-        counted(
-            state,
-            CatalogTables.SERVICES,
-            now -> now.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList().size()),
-        datacenter);
+        GaugeMetric.STATE_SERVICE_INSTANCES, usage.apply(Usage::serviceInstances), datacenter);
     metrics.gauge(
         GaugeMetric.STATE_BILLABLE_SERVICE_INSTANCES,
-        counted(state, CatalogTables.SERVICES, now -> instances(now, Usage::isBillable)),
+        usage.apply(Usage::billableServiceInstances),
         datacenter);
     for (String kind : MESH_KINDS) {
       metrics.gauge(
           GaugeMetric.STATE_CONNECT_INSTANCES,
-          counted(state, CatalogTables.SERVICES, now -> meshInstances(now, kind)),
+          counted(state, CatalogTables.SERVICES, now -> meshInstances(digests.services(now), kind)),
           datacenter,
           kind);
     }
@@ -92,19 +79,8 @@ final class StateGauges {
     }
   }
 
-  private static int meshInstances(Snapshot state, String kind) {
-    return instances(state, it -> kind.equals(it.mesh().connectNative() ? NATIVE : it.kind()));
-  }
-
-  private static int instances(Snapshot state, Predicate<Service> counts) {
-    int count = 0;
-    TreeScan<Service> all = state.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE);
-    for (Service service = all.next(); service != null; service = all.next()) {
-      if (counts.test(service)) {
-        count++;
-      }
-    }
-    return count;
+  private static int meshInstances(List<ServiceDigest> services, String kind) {
+    return Usage.instances(services, it -> kind.equals(it.connectNative() ? NATIVE : it.name()));
   }
 
   private static DoubleSupplier counted(

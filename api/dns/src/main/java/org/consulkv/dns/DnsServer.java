@@ -11,9 +11,11 @@ import java.util.function.Supplier;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.dns.forward.ForwardedQuestionHandler;
 import org.consulkv.dns.forward.RemoteServers;
+import org.consulkv.dns.forward.ServiceResponses;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.listener.DnsListener;
 import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.Agent;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -69,7 +71,8 @@ public final class DnsServer implements AutoCloseable {
         (node, token) ->
             new PreparedQueryExecutor(
                 server.gateway(), server.capabilities().queries(), node, () -> token);
-    new ForwardedQuestionHandler(server, queries, serial, servers, clock).addTo(agent.rpc());
+    var responses = new ServiceResponses(clock::nanos, HeapShare.DNS_SERVICES::bytes);
+    new ForwardedQuestionHandler(server, queries, serial, servers, responses).addTo(agent.rpc());
     Supplier<String> token = agent.tokens()::dns;
     return new AnswerSource.Local(
         agent::config,
@@ -79,7 +82,8 @@ public final class DnsServer implements AutoCloseable {
         token,
         serial,
         Optional.of(servers),
-        servers.warnings());
+        servers.warnings(),
+        responses);
   }
 
   /// The addresses on which it listens.

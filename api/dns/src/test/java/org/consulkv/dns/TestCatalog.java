@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
+import org.consulkv.dns.forward.ServiceResponses;
 import org.consulkv.dns.forward.TokenWarnings;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.lookup.Answer;
@@ -18,6 +19,7 @@ import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
+import org.consulkv.server.discovery.catalog.CatalogLookup;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -80,6 +82,10 @@ public final class TestCatalog {
     return server;
   }
 
+  public VirtualTime time() {
+    return time;
+  }
+
   public AgentConfig config() {
     return config;
   }
@@ -102,7 +108,8 @@ public final class TestCatalog {
         () -> "",
         () -> SERIAL,
         Optional.empty(),
-        new TokenWarnings(() -> 0));
+        new TokenWarnings(() -> 0),
+        new ServiceResponses(time::nanos, () -> 64 << 20));
   }
 
   public List<Health> health(String service) {
@@ -224,7 +231,8 @@ public final class TestCatalog {
           .read(
               Envelope.of(
                   Caller.of(() -> ResolvedToken.of(caller), AuditTrail.NONE), Runnable::run),
-              new Lookup(Zone.of(config), queries, SERIAL).of(question),
+              new CatalogLookup<>(catalog ->
+                  new Lookup(Zone.of(config), queries, SERIAL).answer(catalog, question)),
               QueryOptions.STALE)
           .join()
           .value();

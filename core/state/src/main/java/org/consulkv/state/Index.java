@@ -70,6 +70,11 @@ public final class Index<T, K> {
     return Bytes.utf8(escaped(start));
   }
 
+  /// The least key after all that start with the [#nameKey] of this name.
+  public static Bytes afterName(String name) {
+    return Bytes.utf8(escaped(name) + '\1');
+  }
+
   /// Stored names have no control characters, but those in lookups may.
   private static String escaped(String name) {
     return FoldedName.fold(name).replace("\1", "\1\2").replace("\0", "\1\1");

@@ -37,6 +37,12 @@ record ForwardedQuestion(
         Bytes.owning(bytes), tcp, LOOPBACK, "", token, false, domain, config);
   }
 
+  /// @param query the decoded message
+  ServiceResponses.Key key(DnsQuery query) {
+    return new ServiceResponses.Key(
+        Bytes.owning(query.canonical()), tcp, domain, config, token, true);
+  }
+
   /// The question for the servers of another datacenter, which must not forward it again.
   ForwardedQuestion withoutForwarding() {
     return new ForwardedQuestion(message, tcp, sender, node, token, false, domain, config);

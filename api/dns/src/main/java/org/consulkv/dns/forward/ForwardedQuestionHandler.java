@@ -20,10 +20,8 @@ import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
-import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -62,12 +60,12 @@ public final class ForwardedQuestionHandler {
       BiFunction<String, String, QueryExecutor> queries,
       LongSupplier serial,
       RemoteServers servers,
-      Clock clock) {
+      ServiceResponses responses) {
     this.server = server;
     this.queries = queries;
     this.serial = serial;
     this.servers = servers;
-    responses = new ServiceResponses(clock::nanos, HeapShare.DNS_SERVICES::bytes);
+    this.responses = responses;
   }
 
   public void addTo(RpcMethods services) {
@@ -143,16 +141,23 @@ public final class ForwardedQuestionHandler {
                                                 asked.config(),
                                                 !asked.config().recursors().isEmpty())
                                             .answer(query.get(), record, answer));
-                        return prepared.isAboutService(question)
-                            ? responses.answer(
-                                asked,
-                                caller,
-                                change.resultNow(),
-                                () -> response.get().orElseThrow())
-                            : response
-                                .get()
-                                .map(built -> ServiceResponses.written(built, asked))
-                                .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false));
+                        Optional<String> service = prepared.service(question);
+                        Optional<DnsResponse> found =
+                            service.isEmpty()
+                                ? response.get()
+                                : responses
+                                    .find(
+                                        new ServiceResponses.Request(
+                                            asked.key(query.get()),
+                                            service.get(),
+                                            caller,
+                                            change.resultNow()),
+                                        catalog,
+                                        response)
+                                    .map(ServiceResponses.Found::response);
+                        return found
+                            .map(built -> ServiceResponses.written(built, asked))
+                            .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false));
                       });
                   return server.gateway().read(envelope, read, QueryOptions.STALE);
                 })

@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.forward.RemoteServers;
+import org.consulkv.dns.forward.ServiceResponses;
 import org.consulkv.dns.forward.TokenWarnings;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.server.Server;
@@ -24,7 +25,8 @@ public sealed interface AnswerSource {
       Supplier<String> token,
       LongSupplier serial,
       Optional<RemoteServers> servers,
-      TokenWarnings warnings)
+      TokenWarnings warnings,
+      ServiceResponses responses)
       implements AnswerSource {}
 
   /// Answers of servers, for a client agent.

@@ -5,13 +5,18 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
+import org.consulkv.dns.forward.ServiceResponses;
 import org.consulkv.dns.forward.StalenessPolicy;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Answer;
@@ -29,6 +34,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -41,6 +47,7 @@ import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
@@ -270,9 +277,12 @@ final class LocalQuestionHandler implements QuestionHandler {
       return;
     }
     Envelope envelope = Envelope.of(caller.from(addressOf(question.asker())), loop);
+    Optional<ServiceResponses.Request> shared =
+        lookup.service(question).map(service -> request(service, asked));
+    var read = new CatalogLookup<>(catalog -> look(catalog, lookup, question, asked, shared));
     // The read completes on this event loop, and a long one only after its turn.
     AsyncErrors.whenDone(
-        gateway.read(envelope, lookup.of(question), QueryOptions.STALE),
+        gateway.read(envelope, read, QueryOptions.STALE),
         (found, failure) -> {
           if (failure == null) {
             reply(found.value(), question, asked, responder);
@@ -281,6 +291,53 @@ final class LocalQuestionHandler implements QuestionHandler {
             responder.reply(responses().refusal(asked.query(), Rcode.SERVFAIL), asked.message());
           }
         });
+  }
+
+  private ServiceResponses.Request request(String service, PendingQuestion asked) {
+    var key =
+        new ServiceResponses.Key(
+            Bytes.owning(asked.query().canonical()),
+            asked.query().tcp(),
+            asked.zone().domain().toString(),
+            asked.zone().config(),
+            "",
+            false);
+    return new ServiceResponses.Request(key, service, asked.caller(), asked.lastChange());
+  }
+
+  /// The result of a lookup: a finished response, or else an answer, or neither if the name is not
+  /// in the agent's domains.
+  private record Result(Optional<ServiceResponses.Found> response, Optional<Answer> answer) {}
+
+  /// Runs on any thread.
+  private Result look(
+      CatalogReader catalog,
+      Lookup lookup,
+      Question question,
+      PendingQuestion asked,
+      Optional<ServiceResponses.Request> shared) {
+    if (shared.isEmpty()) {
+      return new Result(Optional.empty(), lookup.answer(catalog, question));
+    }
+    var built = new AtomicReference<Answer>();
+    Supplier<Optional<DnsResponse>> build =
+        () -> {
+          Answer answer = lookup.answer(catalog, question).orElseThrow();
+          built.set(answer);
+          return unresolved(asked.zone(), asked.question(), answer).isEmpty()
+              ? Optional.of(responses(asked.zone()).answer(asked.query(), asked.question(), answer))
+              : Optional.empty();
+        };
+    Optional<ServiceResponses.Found> found = source.responses().find(shared.get(), catalog, build);
+    return new Result(found, Optional.ofNullable(built.get()));
+  }
+
+  /// The names outside the agent's domains that recursors have to resolve for the answer.
+  private static List<Name> unresolved(Zone zone, Record asked, Answer answer) {
+    return !zone.config().recursors().isEmpty()
+            && ExternalAliasResolver.mayBeIncomplete(asked.getType())
+        ? answer.externalTargets(zone)
+        : List.of();
   }
 
   private static void report(Throwable failure, Question question) {
@@ -297,14 +354,16 @@ final class LocalQuestionHandler implements QuestionHandler {
     }
   }
 
-  private void reply(
-      Optional<Answer> found, Question question, PendingQuestion asked, Responder responder) {
+  private void reply(Result found, Question question, PendingQuestion asked, Responder responder) {
     // The cache may have seen a later state while this question was waiting.
     cache.setVersion(asked.zone(), asked.caller(), asked.lastChange());
-    if (found.isEmpty()) {
+    if (found.response().isPresent()) {
+      ServiceResponses.Found shared = found.response().get();
+      send(shared.response(), shared.isCurrent(), asked.query(), asked.message(), responder);
+    } else if (found.answer().isEmpty()) {
       recursion.answer(zone, asked.query(), question.name(), asked.message(), responder);
     } else {
-      complete(asked.query(), asked.question(), found.get(), asked.message(), responder);
+      complete(asked.query(), asked.question(), found.answer().get(), asked.message(), responder);
     }
   }
 
@@ -346,22 +405,25 @@ final class LocalQuestionHandler implements QuestionHandler {
   /// Resolves the names outside the agent's domains that the answer points to, and replies.
   private void complete(
       DnsQuery query, Record asked, Answer answer, byte[] message, Responder responder) {
-    DnsConfig dns = zone.config();
-    if (!dns.recursors().isEmpty() && ExternalAliasResolver.mayBeIncomplete(asked.getType())) {
-      var unresolved = answer.externalTargets(zone);
-      if (!unresolved.isEmpty()) {
-        aliases.complete(
-            responder.caller(),
-            dns,
-            answer,
-            unresolved,
-            asked.getType(),
-            completed -> responder.reply(responses().answer(query, asked, completed), message));
-        return;
-      }
+    List<Name> unresolved = unresolved(zone, asked, answer);
+    if (!unresolved.isEmpty()) {
+      aliases.complete(
+          responder.caller(),
+          zone.config(),
+          answer,
+          unresolved,
+          asked.getType(),
+          completed -> responder.reply(responses().answer(query, asked, completed), message));
+      return;
     }
     DnsResponse response = responses().answer(query, asked, answer);
-    if (answer.order() != Answer.Order.NEAREST) {
+    send(response, answer.order() != Answer.Order.NEAREST, query, message, responder);
+  }
+
+  /// @param reusable whether the response is valid for all clients until the catalog changes
+  private void send(
+      DnsResponse response, boolean reusable, DnsQuery query, byte[] message, Responder responder) {
+    if (reusable) {
       cache.put(message, query.tcp(), response);
     }
     warnIfRestricted(response);
@@ -375,6 +437,10 @@ final class LocalQuestionHandler implements QuestionHandler {
   }
 
   private ResponseBuilder responses() {
+    return responses(zone);
+  }
+
+  private static ResponseBuilder responses(Zone zone) {
     DnsConfig dns = zone.config();
     return new ResponseBuilder(dns, !dns.recursors().isEmpty());
   }

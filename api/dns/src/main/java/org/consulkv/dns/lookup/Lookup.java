@@ -18,7 +18,6 @@ import org.consulkv.dns.lookup.ParsedName.OfNode;
 import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
 import org.consulkv.dns.lookup.ParsedName.Unknown;
-import org.consulkv.server.discovery.catalog.CatalogLookup;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Service;
@@ -56,11 +55,6 @@ public final class Lookup {
     soa = zone.soa(serial);
   }
 
-  /// The read that returns the [#answer(CatalogReader, Question)].
-  public CatalogLookup<Optional<Answer>> of(Question question) {
-    return new CatalogLookup<>(catalog -> answer(catalog, question));
-  }
-
   /// Returns the answer; empty if the name is not in the agent's domains.
   public Optional<Answer> answer(CatalogReader catalogReader, Question question) {
     if (zone.contains(question.name())) {
@@ -91,11 +85,18 @@ public final class Lookup {
 
   /// Whether the question is about a service of this datacenter.
   public boolean isAboutService(Question question) {
+    return service(question).isPresent();
+  }
+
+  /// The service of this datacenter that the question is about.
+  public Optional<String> service(Question question) {
     return zone.contains(question.name())
-        && !isAboutZone(question.type())
-        && ParsedName.of(zone.labels(question.name()), question.type())
-            instanceof OfService(var _, var _, var _, var datacenter)
-        && !isElsewhere(datacenter);
+            && !isAboutZone(question.type())
+            && ParsedName.of(zone.labels(question.name()), question.type())
+                instanceof OfService(var service, var _, var _, var datacenter)
+            && !isElsewhere(datacenter)
+        ? Optional.of(service)
+        : Optional.empty();
   }
 
   private static boolean isAboutZone(int type) {

@@ -35,13 +35,13 @@ final class ReverseAnswers {
 
   private Optional<Name> node(CatalogReader catalog, InetAddress address) {
     return catalog
-        .nodeAt(text -> is(text, address))
+        .nodeAt(address.getHostAddress(), text -> is(text, address))
         .flatMap(node -> zone.nodeName(node.name(), zone.datacenter()));
   }
 
   private Optional<Name> service(CatalogReader catalog, InetAddress address) {
     return catalog
-        .serviceAt(text -> is(text, address))
+        .serviceAt(address.getHostAddress(), text -> is(text, address))
         .flatMap(service -> zone.serviceName(service.name(), zone.datacenter()));
   }
 

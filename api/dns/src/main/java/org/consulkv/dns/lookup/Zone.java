@@ -58,6 +58,11 @@ public final class Zone {
     }
   }
 
+  /// The main domain.
+  public Name domain() {
+    return domain;
+  }
+
   /// The configuration of the DNS interface.
   public DnsConfig config() {
     return config;

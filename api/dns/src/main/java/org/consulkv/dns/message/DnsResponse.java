@@ -4,16 +4,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.dns.message.ResponsePartsCodec.GroupParts;
 import org.consulkv.dns.message.ResponsePartsCodec.ResponseParts;
 
 /// A response that is encoded once, and written any number of times, each time with the id of
 /// another query and in another order.
 ///
-/// Threading: confined to one event loop; writing reorders the choices.
+/// Threading: thread-safe. Writing reorders the choices, under the lock of their array.
 public final class DnsResponse {
   private static final int HEADER = 12;
   private static final int COUNTS = 8;
@@ -65,8 +67,10 @@ public final class DnsResponse {
     int fixed = HEADER + question.length + opt.length + EncodedRecord.size(authority, true);
     room = limits.bytes() - fixed;
     int all = fixed + EncodedRecord.size(extras, true);
-    for (EncodedRecordGroup choice : choices) {
-      all += choice.size() + choice.extrasSize();
+    synchronized (choices) {
+      for (EncodedRecordGroup choice : choices) {
+        all += choice.size() + choice.extrasSize();
+      }
     }
     bytes = all;
   }
@@ -93,11 +97,17 @@ public final class DnsResponse {
             flags,
             Bytes.owning(question),
             Bytes.owning(opt),
-            Stream.of(choices).map(EncodedRecordGroup::parts).toList(),
+            parts(),
             shuffled,
             limits,
             EncodedRecord.parts(authority),
             EncodedRecord.parts(extras)));
+  }
+
+  private List<GroupParts> parts() {
+    synchronized (choices) {
+      return Stream.of(choices).map(EncodedRecordGroup::parts).toList();
+    }
   }
 
   /// Decodes a response of another agent.
@@ -147,6 +157,12 @@ public final class DnsResponse {
   /// Writes the response to the query with this id. Like Consul's, a truncated response has no OPT
   /// record.
   public void write(ByteBuf out, int id, RandomGenerator random) {
+    synchronized (choices) {
+      writeLocked(out, id, random);
+    }
+  }
+
+  private void writeLocked(ByteBuf out, int id, RandomGenerator random) {
     int start = out.writerIndex();
     out.writeShort(id).writeShort(flags).writeZero(COUNTS).writeBytes(question);
     int left = room;

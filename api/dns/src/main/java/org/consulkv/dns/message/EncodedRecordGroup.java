@@ -8,7 +8,8 @@ import org.xbill.DNS.Record;
 
 /// An encoded group of records that a client receives together.
 ///
-/// Threading: confined to one event loop, because it stores where it was last written.
+/// Threading: guarded by the lock of its [DnsResponse], because it stores where it was last
+/// written.
 final class EncodedRecordGroup {
   private final EncodedRecord[] records;
   private final EncodedRecord[] extras;

@@ -1,14 +1,20 @@
 package org.consulkv.dns.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Objects;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.TestCatalog;
+import org.consulkv.dns.lookup.Lookup;
+import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.dns.lookup.Question;
+import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.ports.AuditTrail;
@@ -18,6 +24,8 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -33,6 +41,7 @@ class ServiceResponsesTest {
   private DnsConfig dns = catalog.config().dns();
   private int built;
   private int restores;
+  private Runnable duringBuild = () -> {};
 
   @Test
   void buildsOneResponseForAllAgents() throws IOException {
@@ -50,6 +59,50 @@ class ServiceResponsesTest {
     catalog.node("b", "10.0.0.2").instance("b", "web", 80);
 
     assertThat(ask(1, Caller.SYSTEM).getSection(Section.ANSWER)).hasSize(2);
+  }
+
+  @Test
+  void keepsItWhileOtherServicesChange() throws IOException {
+    ask(1, Caller.SYSTEM);
+    catalog.node("b", "10.0.0.2").instance("b", "db", 80).nodeCheck("b", "critical");
+    ask(1, Caller.SYSTEM);
+
+    assertThat(built).isOne();
+  }
+
+  @Test
+  void buildsItAgainAfterAChangeOfTheNodeOfAnInstance() throws IOException {
+    ask(1, Caller.SYSTEM);
+    catalog.nodeCheck("a", "critical");
+
+    assertThat(ask(1, Caller.SYSTEM).getSection(Section.ANSWER)).isEmpty();
+  }
+
+  @Test
+  void buildsItAgainAfterAChangeOfTheTargetOfAnAlias() throws IOException {
+    catalog.remove("a").node("b", "db.node.consul").instance("b", "web", 80).node("db", "10.0.0.5");
+    assertThat(ask(1, Caller.SYSTEM).toString()).contains("10.0.0.5");
+    catalog.node("db", "10.0.0.6");
+
+    assertThat(ask(1, Caller.SYSTEM).toString()).contains("10.0.0.6");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"999, 2", "1000, 3"})
+  void servesALargeResponseForUpToASecondWhileTheNextIsBuilt(long ageMillis, int builds)
+      throws IOException {
+    grow(0, 399);
+    ask(1, Caller.SYSTEM);
+    grow(400, 401);
+    nanos = ageMillis * 1_000_000;
+    duringBuild =
+        () -> {
+          duringBuild = () -> {};
+          assertThatCode(() -> ask(2, Caller.SYSTEM)).doesNotThrowAnyException();
+        };
+    ask(1, Caller.SYSTEM);
+
+    assertThat(built).isEqualTo(builds);
   }
 
   @Test
@@ -146,21 +199,31 @@ class ServiceResponsesTest {
             .gateway()
             .read(Envelope.ofSystem(), new CatalogLookup.LastChange(), QueryOptions.STALE)
             .join();
-    Bytes response =
-        responses
-            .answer(
-                asked,
-                caller,
-                new Indexed<>(change.index(), change.value() + restores),
+    var request =
+        new ServiceResponses.Request(
+            asked.key(query),
+            "web",
+            caller,
+            new Indexed<>(change.index(), change.value() + restores));
+    Record record = Objects.requireNonNull(query.question());
+    var question = new Question(record.getName(), Type.A, InetAddress.getLoopbackAddress());
+    var lookup = new Lookup(Zone.of(catalog.config()), QueryExecutor.NONE, TestCatalog.SERIAL);
+    var read =
+        new CatalogLookup<>(reader ->
+            responses.find(
+                request,
+                reader,
                 () -> {
                   built++;
-                  return new ResponseBuilder(dns, false)
-                      .answer(
-                          query,
-                          Objects.requireNonNull(query.question()),
-                          catalog.look(name, Type.A).orElseThrow());
-                })
-            .message();
+                  duringBuild.run();
+                  return lookup
+                      .answer(reader, question)
+                      .map(answer -> new ResponseBuilder(dns, false).answer(query, record, answer));
+                }));
+    var found =
+        catalog.server().gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE).join();
+    Bytes response =
+        ServiceResponses.written(found.value().orElseThrow().response(), asked).message();
     return new Message(response.shared());
   }
 }

@@ -10,6 +10,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -58,6 +59,20 @@ class DnsListenerTest {
       assertThat(addresses(other.askOverTcp("web1.node.consul", Type.A)))
           .containsExactly("web1.node.consul. 0 A 10.0.0.1");
     }
+  }
+
+  @Test
+  void showsAChangeOfALargeServiceAfterASecondAtTheLatest() {
+    for (int at = 0; at < 300; at++) {
+      catalog.node("n" + at, "10.0." + at / 200 + "." + at % 200).instance("n" + at, "web", 80);
+    }
+    assertThat(addresses(listening.askOverTcp("web.service.consul", Type.A))).hasSize(300);
+    catalog.remove("n0");
+    assertThat(addresses(listening.askOverTcp("web.service.consul", Type.A))).hasSize(300);
+
+    catalog.time().advance(Duration.ofSeconds(1));
+
+    assertThat(addresses(listening.askOverTcp("web.service.consul", Type.A))).hasSize(299);
   }
 
   @Test

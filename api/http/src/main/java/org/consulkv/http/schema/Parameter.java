@@ -70,6 +70,7 @@ public enum Parameter {
       STRING,
       "The status codes with which the HTTP check passes, separated by commas."),
   FAILING("failing", FLAG, "Only keys that are not passing, also in subfolders."),
+  FAILING_NODES("failing", FLAG, "Lists only the nodes with checks that are not passing."),
   FILTER("filter", STRING, "Only results that match this expression."),
   FILTER_KEYS("filter", STRING, "Only keys that match this expression."),
   FLAGS("flags", UINT64, "A number that is stored with the value."),

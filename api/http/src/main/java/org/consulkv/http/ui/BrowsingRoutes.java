@@ -73,7 +73,8 @@ public final class BrowsingRoutes {
     routes
         .at("/v1/internal/ui/health")
         .onBlockingGet(Guard.FILTERED, this::health)
-        .describe("uiReadHealth", "Summarize the health of nodes and services", ApiType.OBJECT);
+        .describe("uiReadHealth", "Summarize the health of nodes and services", ApiType.OBJECT)
+        .takes(Parameter.FAILING_NODES);
     // Named so that an entry of block_endpoints for folders also hides these keys.
     routes
         .at("/v1/internal/ui/folder-health")
@@ -111,7 +112,8 @@ public final class BrowsingRoutes {
   }
 
   private void health(ApiRequest request) {
-    reading.answer(request, new OverviewReads.AllHealth(), HEALTH);
+    reading.answer(
+        request, new OverviewReads.AllHealth(request.query().has(Parameter.FAILING_NODES)), HEALTH);
   }
 
   private void keyHealth(ApiRequest request) {

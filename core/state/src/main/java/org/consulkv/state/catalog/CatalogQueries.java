@@ -3,12 +3,9 @@ package org.consulkv.state.catalog;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.RandomAccess;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
@@ -87,20 +84,6 @@ public final class CatalogQueries {
     return view.indexed(
         view.lastIndex(CatalogTables.NODES),
         view.everything(CatalogTables.NODE_NAME, watches).toList());
-  }
-
-  /// `GET /v1/catalog/services`: the names with the tags of all their instances.
-  public static Indexed<Map<String, SortedSet<String>>> services(StateView view, WatchSet watches) {
-    Map<String, SortedSet<String>> services = new TreeMap<>();
-    TreeScan<Service> all = view.everything(CatalogTables.SERVICE_NAME, watches);
-    for (Service service = all.next(); service != null; service = all.next()) {
-      SortedSet<String> tags = services.computeIfAbsent(service.name(), name -> new TreeSet<>());
-      if (service.tags() != null) {
-        view.visit(service.tags().size());
-        tags.addAll(service.tags());
-      }
-    }
-    return view.indexed(view.lastIndex(CatalogTables.SERVICES), services);
   }
 
   /// `GET /v1/catalog/service/:name`, in the order of nodes and ids.
@@ -228,6 +211,21 @@ public final class CatalogQueries {
             : view.everything(CatalogTables.CHECK_ID, watches));
   }
 
+  /// The checks that are not in the state `passing`, in the order of their statuses. They are not
+  /// watched.
+  public static List<Check> failingChecks(StateView view) {
+    List<Check> failing = new ArrayList<>();
+    TreeScan<Check> checks = view.everything(CatalogTables.CHECK_STATUS, WatchSet.NONE);
+    for (Check check = checks.next(); check != null; check = checks.next()) {
+      if (FoldedName.same(check.status(), Check.PASSING)) {
+        checks.skipTo(Index.afterName(Check.PASSING));
+      } else {
+        failing.add(check);
+      }
+    }
+    return failing;
+  }
+
   private static Indexed<List<Check>> checks(StateView view, TreeScan<Check> checks) {
     return view.indexed(view.lastIndex(CatalogTables.CHECKS), checks.toList());
   }
@@ -249,7 +247,7 @@ public final class CatalogQueries {
   /// The index of a service. Every change that readers of a service can see replaces its
   /// `ServiceChange` row, so this row is the only watch point. If the service has no instances, its
   /// index is that at which any service last lost its last instance.
-  private static long serviceIndex(StateView view, WatchSet watches, String name) {
+  public static long serviceIndex(StateView view, WatchSet watches, String name) {
     Optional<ServiceChange> change = view.first(CatalogTables.CHANGE_SERVICE, name, watches);
     if (change.isEmpty()) {
       change =

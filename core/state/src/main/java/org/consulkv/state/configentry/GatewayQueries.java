@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -205,6 +206,7 @@ public final class GatewayQueries {
     for (Service service = all.next(); service != null; service = all.next()) {
       if (matchesWildcard(service)) {
         names.add(service.name());
+        all.skipTo(Index.afterName(service.name()));
       }
     }
     return names;

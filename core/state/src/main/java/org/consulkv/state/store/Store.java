@@ -19,6 +19,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Transaction;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.codec.TextPool;
 import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryOutcome;
@@ -49,6 +50,7 @@ public final class Store implements StateMachine<Outcome> {
   private final ChangeLog changes;
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
+  private final CatalogDigests digests = new CatalogDigests();
   private final TextPool texts = new TextPool();
   private final AtomicLong loads = new AtomicLong();
 
@@ -112,6 +114,11 @@ public final class Store implements StateMachine<Outcome> {
   /// not.
   public ChangeLog changes() {
     return changes;
+  }
+
+  /// Summarizes the catalog of any snapshot.
+  public CatalogDigests digests() {
+    return digests;
   }
 
   public ChecksumHistory checksums() {

@@ -13,6 +13,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogOutcome;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -57,7 +58,7 @@ class CatalogApplyTest {
     NodeServices found = node("CASENODE").value().orElseThrow();
     assertThat(found.node().name()).isEqualTo("casenode");
     assertThat(found.services()).map(Service::id).containsExactly("caseid");
-    assertThat(CatalogQueries.services(snapshot(), WatchSet.NONE).value())
+    assertThat(new CatalogDigests().tags(snapshot(), WatchSet.NONE).value())
         .containsOnlyKeys("casesvc");
   }
 

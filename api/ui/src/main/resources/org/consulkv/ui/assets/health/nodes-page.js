@@ -32,7 +32,7 @@ const COLUMNS = [
 /** All nodes, the worst first and with their reasons. */
 export default class NodesPage extends View {
   render() {
-    return html`${heading("Nodes")} ${loaded(watchSummary(this), list)}`;
+    return html`${heading("Nodes")} ${loaded(watchSummary(this, true), list)}`;
   }
 }
 customElements.define("nodes-page", NodesPage);

@@ -35,14 +35,14 @@ export default class OverviewPage extends View {
   }
 
   render() {
-    const summary = watchSummary(this);
-    const { Services = [], Nodes = [] } = summary.data ?? {};
-    const size = `${count(Services.length, "service")} on ${count(Nodes.length, "node")} in ${route.datacenter}`;
+    const summary = watchSummary(this, false);
+    const { Services = [], NodeCount = 0 } = summary.data ?? {};
+    const size = `${count(Services.length, "service")} on ${count(NodeCount, "node")} in ${route.datacenter}`;
     const parts = { below: size, actions: filterField("Search names and output") };
     const keys = watchKeys(this);
     /** @param {Summary} catalog */
     const show = (catalog) => overview(catalog, keys);
-    return html`${heading("Overview", Nodes.length > 0 ? parts : {})} ${loaded(summary, show)}`;
+    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${loaded(summary, show)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);
@@ -53,7 +53,7 @@ customElements.define("overview-page", OverviewPage);
  */
 function overview(summary, keys) {
   const failing = keys.data?.Keys ?? [];
-  if (summary.Nodes.length === 0 && failing.length === 0) return empty("No nodes or services", READ_CATALOG);
+  if (summary.NodeCount === 0 && failing.length === 0) return empty("No nodes or services", READ_CATALOG);
   const knowsAllKeys = keys.data !== undefined && !keys.data?.Next;
   const further = keys.data ? furtherKeys(keys.data) : nothing;
   return html`

@@ -28,7 +28,7 @@ const COLUMNS = [
 /** All services, the worst first and with their reasons. */
 export default class ServicesPage extends View {
   render() {
-    return html`${heading("Services")} ${loaded(watchSummary(this), list)}`;
+    return html`${heading("Services")} ${loaded(watchSummary(this, Boolean(param("node"))), list)}`;
   }
 }
 customElements.define("services-page", ServicesPage);
@@ -44,7 +44,7 @@ function list({ Services, Nodes }) {
     (row) =>
       matches(search, [row.Name, ...(row.Sidecars ?? [])]) &&
       matches(tag, row.Tags) &&
-      row.Nodes.some((own) => nodes.has(own)),
+      (!node || row.Nodes.some((own) => nodes.has(own))),
   );
   const shown = found.filter(hasChosenCondition);
   return html`

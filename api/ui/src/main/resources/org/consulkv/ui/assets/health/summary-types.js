@@ -31,7 +31,8 @@
 
 /**
  * @typedef {object} Summary
- * @property {NodeRow[]} Nodes
+ * @property {NodeRow[]} Nodes all, or those with failing checks
+ * @property {number} NodeCount of all nodes
  * @property {ServiceRow[]} Services
  * @property {Failure[]} Failures
  * @property {Change[]} Changes the latest first

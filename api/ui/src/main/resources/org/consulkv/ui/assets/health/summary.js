@@ -11,10 +11,12 @@ export const CONDITIONS = ["down", "degraded", "warning", "maintenance", "health
 
 /**
  * @param {import("../core/view.js").View} view
+ * @param {boolean} allNodes also those without failing checks, which takes long in a large datacenter
  * @returns {import("../core/live.js").Live<Summary>}
  */
-export function watchSummary(view) {
-  return view.watch({ path: "internal/ui/health", params: ANY_SERVER, pauseMillis: 1000, parse });
+export function watchSummary(view, allNodes) {
+  const params = { ...ANY_SERVER, failing: allNodes ? undefined : "" };
+  return view.watch({ path: "internal/ui/health", params, pauseMillis: 1000, parse });
 }
 
 /** @param {InstanceCounts} instances */

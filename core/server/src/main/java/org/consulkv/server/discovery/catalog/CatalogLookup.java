@@ -30,7 +30,9 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
 
   @Override
   public Indexed<T> evaluate(ReadContext context) {
-    var reader = new CatalogReader(context.snapshot(), context.watches(), context.authorizer());
+    var reader =
+        new CatalogReader(
+            context.snapshot(), context.watches(), context.authorizer(), context.store().digests());
     T found = lookup.apply(reader);
     return new Indexed<>(reader.index(), found);
   }

@@ -8,6 +8,7 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogTables;
@@ -15,7 +16,6 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.configentry.GatewayQueries;
-import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 
 /// The catalog as the caller of a [CatalogLookup] sees it: rows that it may not read do not exist.
@@ -29,10 +29,13 @@ public final class CatalogReader {
   private final Snapshot snapshot;
   private final WatchSet watches;
   private final Authorizer caller;
+  private final CatalogDigests digests;
+  private boolean metAlias;
   private long index = 1;
   private long rows;
 
-  CatalogReader(Snapshot snapshot, WatchSet watches, Authorizer caller) {
+  CatalogReader(Snapshot snapshot, WatchSet watches, Authorizer caller, CatalogDigests digests) {
+    this.digests = digests;
     this.caller = caller;
     this.snapshot = snapshot;
     this.watches = watches;
@@ -59,7 +62,21 @@ public final class CatalogReader {
 
   /// Counts one more alias, and returns whether it may still be resolved.
   public boolean mayFollowAlias() {
+    metAlias = true;
     return ++rows <= MAX_ROWS_FOR_ALIASES;
+  }
+
+  /// Whether [#mayFollowAlias] was called.
+  public boolean hasMetAlias() {
+    return metAlias;
+  }
+
+  /// An index that changes with the result of [#health] and with the configuration entries, and is
+  /// cheap to get. It is not filtered, so it must not be sent to the caller.
+  public long versionOf(String service) {
+    return Math.max(
+        CatalogQueries.serviceIndex(snapshot, WatchSet.NONE, service),
+        snapshot.lastIndex(ConfigTable.TABLE));
   }
 
   /// Whether the caller sees all nodes, whichever exist.
@@ -80,26 +97,20 @@ public final class CatalogReader {
         .filter(found -> CatalogPermissions.mayRead(caller, found));
   }
 
-  /// The first node by name whose address matches. A blocking query does not watch it.
-  public Optional<Node> nodeAt(Predicate<String> address) {
-    return first(
-        snapshot.everything(CatalogTables.NODE_NAME, WatchSet.NONE),
-        node -> address.test(node.address()) && CatalogPermissions.mayRead(caller, node));
+  /// The first node by name that has an address. A blocking query does not watch it.
+  ///
+  /// @param isSame whether a text is one of the forms of that address
+  public Optional<Node> nodeAt(String address, Predicate<String> isSame) {
+    return digests.nodesMaybeAt(snapshot, address).stream()
+        .filter(node -> isSame.test(node.address()) && CatalogPermissions.mayRead(caller, node))
+        .findFirst();
   }
 
   /// As [#nodeAt], for services that have an address of their own.
-  public Optional<Service> serviceAt(Predicate<String> address) {
-    return first(
-        snapshot.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE),
-        service -> address.test(service.address()) && CatalogPermissions.mayRead(caller, service));
-  }
-
-  private static <T> Optional<T> first(TreeScan<T> rows, Predicate<T> wanted) {
-    T row = rows.next();
-    while (row != null && !wanted.test(row)) {
-      row = rows.next();
-    }
-    return Optional.ofNullable(row);
+  public Optional<Service> serviceAt(String address, Predicate<String> isSame) {
+    return digests.instancesMaybeAt(snapshot, address).stream()
+        .filter(one -> isSame.test(one.address()) && CatalogPermissions.mayRead(caller, one))
+        .findFirst();
   }
 
   public List<Health> health(String service) {

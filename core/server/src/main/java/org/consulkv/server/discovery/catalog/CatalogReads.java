@@ -76,7 +76,7 @@ public final class CatalogReads {
   public record Services() implements CatalogRead<Map<String, SortedSet<String>>> {
     @Override
     public Indexed<Map<String, SortedSet<String>>> evaluate(ReadContext context) {
-      return CatalogQueries.services(context.snapshot(), context.watches());
+      return context.store().digests().tags(context.snapshot(), context.watches());
     }
 
     @Override
@@ -105,7 +105,8 @@ public final class CatalogReads {
       WatchSet watches = context.watches();
       Authorizer caller = context.authorizer();
       Indexed<List<Node>> nodes = CatalogQueries.nodes(snapshot, watches);
-      long index = Math.max(CatalogQueries.services(snapshot, watches).index(), nodes.index());
+      var _ = snapshot.everything(CatalogTables.SERVICE_NAME, watches);
+      long index = Math.max(snapshot.lastIndex(CatalogTables.SERVICES), nodes.index());
       List<Instance> visible = new ArrayList<>();
       for (Node node : nodes.value()) {
         boolean readable = CatalogPermissions.mayRead(caller, node);

@@ -21,10 +21,7 @@ import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.StateView;
-import org.consulkv.state.catalog.CatalogQueries;
-import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.state.radix.WatchSet;
 
 /// The members of the pool, and the agents of the catalog that are missing in it. Gossip does not
 /// report members that failed before this server started. A missing agent gets some time to appear.
@@ -50,6 +47,7 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
   private final Clock clock;
   private final Timers timers;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final AgentNodes agents = new AgentNodes();
   private final Set<String> announced = new HashSet<>();
   private final Map<String, Departure> departed = new HashMap<>();
   private Map<String, Long> absentSinceNanos = Map.of();
@@ -109,9 +107,9 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
     departed.values().removeIf(departure -> now - departure.nanos() > RETENTION.toNanos());
     Map<String, Long> absent = new HashMap<>();
     failed = new ArrayList<>();
-    for (Node node : view.everything(CatalogTables.NODE_NAME, WatchSet.NONE).toList()) {
+    for (Node node : agents.in(view)) {
       String name = FoldedName.fold(node.name());
-      if (present.contains(name) || !CatalogQueries.isAgent(view, node)) {
+      if (present.contains(name)) {
         continue;
       }
       long since = absentSinceNanos.getOrDefault(name, now);

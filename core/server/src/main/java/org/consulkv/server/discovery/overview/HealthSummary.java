@@ -10,6 +10,7 @@ import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,20 +23,31 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
 import org.consulkv.server.discovery.catalog.StatusHistoryJson;
 import org.consulkv.server.discovery.overview.LatestChanges.Change;
+import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
+import org.consulkv.state.Index;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogDigests;
+import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.catalog.ServiceDigest;
 import org.consulkv.state.radix.WatchSet;
 
 /// All nodes, all services, the failing checks and the latest changes, in one pass over each table.
 /// Rows refer to each other by their positions.
+///
+/// A brief summary lists only the nodes with failing checks. It takes the numbers of instances from
+/// [ServiceDigest]s, and visits only instances that fail, are proxies or have some. For a caller
+/// that may not read all nodes it has to visit all.
 ///
 /// A sidecar is a proxy on the node of the instance that it serves. It has no row of its own, and
 /// its checks count for that instance. Any other proxy is a service like the others.
@@ -123,6 +135,7 @@ public final class HealthSummary {
   public static final JsonMapping<HealthSummary> JSON =
       JsonMapping.of(HealthSummary.class)
           .computed("Nodes", NODE.list(), it -> List.copyOf(it.nodes.values()))
+          .computed("NodeCount", INT32, it -> it.nodeCount)
           .computed("Services", SERVICE.list(), it -> List.copyOf(it.services.values()))
           .computed("Failures", FAILURE.list(), it -> it.failing)
           .computed("Changes", CHANGE.list(), it -> it.latest.changes())
@@ -132,6 +145,8 @@ public final class HealthSummary {
   private final Map<String, ServiceRow> services = new LinkedHashMap<>();
   private final List<Failure> failing = new ArrayList<>();
   private final LatestChanges latest;
+  private final Authorizer caller;
+  private final int nodeCount;
 
   private record Failure(Check check, long sinceMillis) {}
 
@@ -201,48 +216,105 @@ public final class HealthSummary {
     }
   }
 
-  HealthSummary(Snapshot state, Authorizer caller) {
-    state
-        .everything(CatalogTables.NODE_NAME, WatchSet.NONE)
-        .forEach(node -> {
-          if (CatalogPermissions.mayRead(caller, node)) {
-            state.visit(ROW_WEIGHT);
-            nodes.put(FoldedName.fold(node.name()), new NodeRow(node, nodes.size()));
-          }
-        });
-    state
-        .everything(CatalogTables.CHECK_ID, WatchSet.NONE)
-        .forEach(check -> {
-          if (!check.status().equals(Check.PASSING) && CatalogPermissions.mayRead(caller, check)) {
-            state.visit(ROW_WEIGHT);
-            add(check, CheckHistory.of(state, check).sinceMillis());
-          }
-        });
-    addServices(state, caller);
+  HealthSummary(Snapshot state, Authorizer caller, CatalogDigests digests, boolean brief) {
+    this.caller = caller;
+    boolean seesAllNodes = caller.allows(Resource.NODE, Access.READ);
+    if (brief) {
+      addFailingNodes(state);
+      nodeCount = seesAllNodes ? digests.nodeCount(state) : readableNodes(state).size();
+    } else {
+      readableNodes(state).forEach(node -> add(state, node));
+      state.rows(CatalogTables.CHECKS).forEach(check -> addIfFailing(state, check));
+      nodeCount = nodes.size();
+    }
+    if (brief && seesAllNodes) {
+      addFromDigests(state, digests.services(state));
+    } else {
+      addServices(state, state.everything(CatalogTables.SERVICE_NAME, WatchSet.NONE).toList());
+    }
     latest = LatestChanges.of(state, caller);
     state.visit((long) ROW_WEIGHT * latest.changes().size());
   }
 
-  private void addServices(Snapshot state, Authorizer caller) {
+  private List<Node> readableNodes(Snapshot state) {
+    return ResultFilter.readable(
+        caller, state.rows(CatalogTables.NODES).toList(), CatalogPermissions::mayRead);
+  }
+
+  private void add(Snapshot state, Node node) {
+    state.visit(ROW_WEIGHT);
+    nodes.put(FoldedName.fold(node.name()), new NodeRow(node, nodes.size()));
+  }
+
+  private void addFailingNodes(Snapshot state) {
+    List<Check> checks = CatalogQueries.failingChecks(state);
+    checks.sort(
+        Comparator.comparing(Check::node, FoldedName.ORDER)
+            .thenComparing(Check::id, FoldedName.ORDER));
+    for (Check check : checks) {
+      if (CatalogPermissions.mayRead(caller, check)
+          && !nodes.containsKey(FoldedName.fold(check.node()))) {
+        add(state, CatalogQueries.nodeOf(state, check).orElseThrow());
+      }
+      addIfFailing(state, check);
+    }
+  }
+
+  private void addIfFailing(Snapshot state, Check check) {
+    if (!check.status().equals(Check.PASSING) && CatalogPermissions.mayRead(caller, check)) {
+      state.visit(ROW_WEIGHT);
+      add(check, CheckHistory.of(state, check).sinceMillis());
+    }
+  }
+
+  /// Counts the instances of each service as passing, and corrects that for the listed nodes.
+  private void addFromDigests(Snapshot state, List<ServiceDigest> all) {
+    Set<String> proxied = new HashSet<>();
+    all.forEach(service -> proxied.addAll(service.destinations()));
+    List<Service> ofMesh = new ArrayList<>();
+    for (ServiceDigest service : all) {
+      String name = FoldedName.fold(service.name());
+      if (proxied.contains(name) || !service.destinations().isEmpty()) {
+        state.all(CatalogTables.SERVICE_NAME, name, WatchSet.NONE).forEach(ofMesh::add);
+      } else if (caller.allows(Resource.SERVICE, Access.READ, name)) {
+        var row = new ServiceRow(service.name());
+        service.tags().values().forEach(row.tags::addAll);
+        row.instances.passing = service.instances();
+        services.put(name, row);
+        state.visit(ROW_WEIGHT + (long) ELEMENT_WEIGHT * row.tags.size());
+      }
+    }
+    for (String node : nodes.keySet()) {
+      for (Service instance :
+          state.prefix(CatalogTables.SERVICE_ID, Index.nameKey(node), WatchSet.NONE).toList()) {
+        ServiceRow row = services.get(FoldedName.fold(instance.name()));
+        if (row != null) {
+          row.instances.passing--;
+          state.visit(add(instance, List.of()));
+        }
+      }
+    }
+    addServices(state, ofMesh);
+  }
+
+  private void addServices(Snapshot state, List<Service> all) {
     List<Service> instances = new ArrayList<>();
     Map<Destination, List<Service>> proxies = new LinkedHashMap<>();
-    state
-        .everything(CatalogTables.SERVICE_NAME, WatchSet.NONE)
-        .forEach(service -> {
-          if (!CatalogPermissions.mayRead(caller, service)) {
-            return;
-          }
-          if (service.kind().equals(Service.PROXY)) {
-            state.visit(ROW_WEIGHT);
-            Proxy proxy = service.mesh().proxy();
-            var destination =
-                Destination.of(
-                    service.node(), proxy.destinationServiceName(), proxy.destinationServiceId());
-            proxies.computeIfAbsent(destination, _ -> new ArrayList<>()).add(service);
-          } else {
-            instances.add(service);
-          }
-        });
+    all.forEach(service -> {
+      if (!CatalogPermissions.mayRead(caller, service)) {
+        return;
+      }
+      if (service.kind().equals(Service.PROXY)) {
+        state.visit(ROW_WEIGHT);
+        Proxy proxy = service.mesh().proxy();
+        var destination =
+            Destination.of(
+                service.node(), proxy.destinationServiceName(), proxy.destinationServiceId());
+        proxies.computeIfAbsent(destination, _ -> new ArrayList<>()).add(service);
+      } else {
+        instances.add(service);
+      }
+    });
     Set<Destination> found = new HashSet<>();
     for (Service instance : instances) {
       List<Service> sidecars = new ArrayList<>();
@@ -271,23 +343,30 @@ public final class HealthSummary {
 
   /// Returns the weight of what it has added.
   private long add(Service instance, List<Service> sidecars) {
-    NodeRow node = nodes.get(FoldedName.fold(instance.node()));
-    if (node == null) {
-      return 0; // the caller may not read the node
+    if (!CatalogPermissions.mayReadNode(caller, instance.node())) {
+      return 0;
     }
+    int rows = services.size();
     ServiceRow row =
         services.computeIfAbsent(
             FoldedName.fold(instance.name()), _ -> new ServiceRow(instance.name()));
-    boolean isNew = row.nodes.isEmpty();
     int tags = row.tags.size();
-    row.nodes.add(node.position);
     if (instance.tags() != null) {
       row.tags.addAll(instance.tags());
     }
+    sidecars.forEach(sidecar -> row.sidecars.add(sidecar.name()));
+    long weight =
+        (long) ROW_WEIGHT * (services.size() - rows)
+            + ELEMENT_WEIGHT * (1L + row.tags.size() - tags);
+    NodeRow node = nodes.get(FoldedName.fold(instance.node()));
+    if (node == null) {
+      row.instances.passing++; // a brief summary lists all nodes with failures
+      return weight;
+    }
+    row.nodes.add(node.position);
     List<Integer> failures = new ArrayList<>(node.failuresOf(""));
     failures.addAll(node.failuresOf(instance.id()));
     for (Service sidecar : sidecars) {
-      row.sidecars.add(sidecar.name());
       failures.addAll(node.failuresOf(sidecar.id()));
     }
     row.failures.addAll(failures);
@@ -297,7 +376,6 @@ public final class HealthSummary {
             : failures.stream().map(at -> failing.get(at).check()).toList();
     row.instances.add(checks);
     node.instances.add(checks);
-    return (isNew ? ROW_WEIGHT : 0)
-        + ELEMENT_WEIGHT * (1L + row.tags.size() - tags + failures.size());
+    return weight + (long) ELEMENT_WEIGHT * failures.size();
   }
 }

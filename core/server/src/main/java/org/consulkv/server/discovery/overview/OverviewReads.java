@@ -78,7 +78,7 @@ public final class OverviewReads {
     public Indexed<List<ServiceSummary>> evaluate(ReadContext context) {
       Snapshot snapshot = context.snapshot();
       List<ServiceSummary> summaries = new ArrayList<>();
-      for (String name : CatalogQueries.services(snapshot, WatchSet.NONE).value().keySet()) {
+      for (String name : context.store().digests().tags(snapshot, WatchSet.NONE).value().keySet()) {
         List<Health> selected =
             selection.of(CatalogQueries.health(snapshot, WatchSet.NONE, name).value());
         if (!selected.isEmpty()) {
@@ -104,7 +104,8 @@ public final class OverviewReads {
 
     @Override
     public Indexed<StatusCounts> evaluate(ReadContext context) {
-      return new Indexed<>(index(context), StatusCounts.of(context.snapshot()));
+      return new Indexed<>(
+          index(context), StatusCounts.of(context.snapshot(), context.store().digests()));
     }
 
     @Override
@@ -114,14 +115,18 @@ public final class OverviewReads {
   }
 
   /// The health of all nodes and services.
-  public record AllHealth() implements CatalogRead<HealthSummary> {
+  ///
+  /// @param brief whether to leave out the nodes without failing checks
+  public record AllHealth(boolean brief) implements CatalogRead<HealthSummary> {
     @Override
     public Indexed<HealthSummary> evaluate(ReadContext context) {
       if (context.isRestricted()) {
         context.reportHidden();
       }
       return new Indexed<>(
-          index(context), new HealthSummary(context.snapshot(), context.authorizer()));
+          index(context),
+          new HealthSummary(
+              context.snapshot(), context.authorizer(), context.store().digests(), brief));
     }
 
     @Override

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
-import org.consulkv.state.StateView;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
@@ -41,7 +42,7 @@ public record StatusCounts(List<Count> nodes, List<Count> services, List<Count> 
     }
   }
 
-  static StatusCounts of(StateView view) {
+  static StatusCounts of(Snapshot view, CatalogDigests digests) {
     List<String> nodes = new ArrayList<>();
     Map<String, List<String>> services = new TreeMap<>();
     Map<String, List<String>> checks = new TreeMap<>();
@@ -52,7 +53,7 @@ public record StatusCounts(List<Count> nodes, List<Count> services, List<Count> 
       }
       nodes.add(worst(all.stream().filter(check -> check.serviceId().isEmpty()).toList()));
     }
-    for (String name : CatalogQueries.services(view, WatchSet.NONE).value().keySet()) {
+    for (String name : digests.tags(view, WatchSet.NONE).value().keySet()) {
       for (Health health : CatalogQueries.health(view, WatchSet.NONE, name).value()) {
         services.computeIfAbsent(name, _ -> new ArrayList<>()).add(worst(health.checks()));
       }

@@ -1,7 +1,7 @@
 package org.consulkv.server.discovery.overview;
 
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.List;
+import java.util.function.Predicate;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
@@ -12,9 +12,11 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.catalog.ServiceDigest;
+import org.consulkv.state.catalog.ServiceDigest.Kind;
 
 /// The size of a datacenter's catalog, as `GET /v1/operator/usage` reports it.
 ///
@@ -39,13 +41,13 @@ public record Usage(
             .field(Service.MESH_GATEWAY, "mesh")
             .field(Service.TERMINATING_GATEWAY, "terminating");
 
-    static Kinds of(Map<String, Integer> counts) {
+    static Kinds of(List<ServiceDigest> services) {
       return new Kinds(
-          counts.getOrDefault(NATIVE, 0),
-          counts.getOrDefault(Service.PROXY, 0),
-          counts.getOrDefault(Service.INGRESS_GATEWAY, 0),
-          counts.getOrDefault(Service.MESH_GATEWAY, 0),
-          counts.getOrDefault(Service.TERMINATING_GATEWAY, 0));
+          instances(services, Kind::connectNative),
+          instances(services, Service.PROXY),
+          instances(services, Service.INGRESS_GATEWAY),
+          instances(services, Service.MESH_GATEWAY),
+          instances(services, Service.TERMINATING_GATEWAY));
     }
   }
 
@@ -57,9 +59,24 @@ public record Usage(
           .field("BillableServiceInstances")
           .field("Nodes");
 
-  /// Whether an instance is neither a proxy, a gateway nor a server.
-  public static boolean isBillable(Service service) {
-    return service.kind().isEmpty() && !FoldedName.same(service.name(), "consul");
+  public static Usage of(Snapshot state, CatalogDigests digests) {
+    List<ServiceDigest> services = digests.services(state);
+    return new Usage(
+        services.stream().mapToInt(service -> service.tags().size()).sum(),
+        services.stream().mapToInt(ServiceDigest::instances).sum(),
+        Kinds.of(services),
+        instances(
+            services.stream().filter(it -> !FoldedName.same(it.name(), "consul")).toList(), ""),
+        digests.nodeCount(state));
+  }
+
+  private static int instances(List<ServiceDigest> services, String kind) {
+    return instances(services, it -> it.name().equals(kind));
+  }
+
+  /// The number of instances of the selected kinds.
+  public static int instances(List<ServiceDigest> services, Predicate<Kind> selected) {
+    return services.stream().mapToInt(service -> service.instances(selected)).sum();
   }
 
   /// Counts the catalog of this datacenter.
@@ -72,28 +89,11 @@ public record Usage(
     @Override
     public Indexed<Usage> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
-      var nodes = CatalogQueries.nodes(state, context.watches());
-      var names = CatalogQueries.services(state, context.watches());
+      var _ = state.everything(CatalogTables.NODE_NAME, context.watches());
       var _ = state.everything(CatalogTables.SERVICE_ID, context.watches());
-      Map<String, Integer> kinds = new TreeMap<>();
-      int instances = 0;
-      int billable = 0;
-      var rows = state.rows(CatalogTables.SERVICES);
-      for (Service service = rows.next(); service != null; service = rows.next()) {
-        instances++;
-        if (!service.kind().isEmpty()) {
-          kinds.merge(service.kind(), 1, Integer::sum);
-        } else if (isBillable(service)) {
-          billable++;
-        }
-        if (service.mesh().connectNative()) {
-          kinds.merge(NATIVE, 1, Integer::sum);
-        }
-      }
       return new Indexed<>(
           Math.max(state.lastIndex(CatalogTables.NODES), state.lastIndex(CatalogTables.SERVICES)),
-          new Usage(
-              names.value().size(), instances, Kinds.of(kinds), billable, nodes.value().size()));
+          of(state, context.store().digests()));
     }
 
     @Override

@@ -4,6 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -23,6 +29,8 @@ import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
 
 class HealthSummaryTest {
@@ -109,6 +117,90 @@ class HealthSummaryTest {
     assertThat(summary(reading("other", "web"))).doesNotContain("visible");
   }
 
+  @SeededTest(runs = 200)
+  void aBriefSummaryDiffersOnlyInTheNodesThatItLists(Gen gen) {
+    List<String> statuses = List.of(Check.PASSING, Check.PASSING, Check.WARNING, Check.CRITICAL);
+    for (int step = 0; step < 25; step++) {
+      String node = "n" + gen.below(6);
+      String id = "id" + gen.below(3);
+      Service service =
+          gen.onceIn(8)
+              ? proxy("web", gen.onceIn(2) ? id : "").toBuilder().node(node).build()
+              : Service.of(node, id, gen.oneOf(List.of("web", "db", "mail")), 1).toBuilder()
+                  .tags(List.of("t" + gen.below(5)))
+                  .build();
+      register(step + 1, service, gen.onceIn(3) ? gen.oneOf(statuses) : Check.PASSING, "");
+      if (gen.onceIn(10)) {
+        register(step + 1, Optional.empty(), Check.of(node, "own", "own", gen.oneOf(statuses)));
+      }
+      Authorizer allNodes =
+          Authorizer.of(
+              List.of(
+                  new Rule(Resource.NODE, "", true, Access.READ),
+                  new Rule(
+                      Resource.SERVICE,
+                      gen.oneOf(List.of("db", "web", "proxy")),
+                      false,
+                      Access.READ)),
+              false);
+      Authorizer caller =
+          gen.oneOf(List.of(Authorizer.UNRESTRICTED, allNodes, reading("n1", "db")));
+
+      assertThat(withoutHealthyNodes(caller, true)).isEqualTo(withoutHealthyNodes(caller, false));
+    }
+  }
+
+  /// The summary with names in place of the positions of nodes, and its services by name.
+  private JsonNode withoutHealthyNodes(Authorizer caller, boolean brief) {
+    var summary = new HealthSummary(catalog.snapshot(), caller, catalog.digests(), brief);
+    ObjectNode json;
+    try {
+      json = (ObjectNode) new ObjectMapper().readTree(HealthSummary.JSON.bytes(summary));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    JsonNode nodes = json.get("Nodes");
+    JsonNode services = json.get("Services");
+    ArrayNode failing = json.putArray("Nodes");
+    for (JsonNode node : nodes) {
+      if (brief || !node.get("Failures").isEmpty()) {
+        failing.add(node);
+      }
+    }
+    ObjectNode byName = json.putObject("Services");
+    for (JsonNode service : services) {
+      JsonNode positions = service.get("Nodes");
+      ArrayNode names = ((ObjectNode) service).putArray("Nodes");
+      for (JsonNode position : positions) {
+        JsonNode node = nodes.get(position.asInt());
+        if (!node.get("Failures").isEmpty()) {
+          names.add(node.get("Name"));
+        }
+      }
+      byName.set(service.get("Name").asText(), service);
+    }
+    return json;
+  }
+
+  @Test
+  void aBriefSummaryVisitsNeitherHealthyInstancesNorOldChanges() {
+    int instances = 30_000;
+    for (int at = 0; at < instances; at++) {
+      register(1, Service.of("n" + at, "id", "s" + at % 10, 1), Check.PASSING, "");
+    }
+    var _ = new HealthSummary(catalog.snapshot(), Authorizer.UNRESTRICTED, catalog.digests(), true);
+    for (int at = 0; at < 1100; at++) {
+      String status = at < 550 ? Check.CRITICAL : Check.PASSING;
+      register(2 + at, Service.of("n" + at % 550, "id", "s" + at % 10, 1), status, "");
+    }
+    Snapshot state = catalog.snapshot().metered(new RowMeter(instances));
+
+    var summary = new HealthSummary(state, Authorizer.UNRESTRICTED, catalog.digests(), true);
+
+    assertThat(new String(HealthSummary.JSON.bytes(summary), UTF_8))
+        .contains("\"NodeCount\":30000", "\"Passing\":3000", "\"ChangesTruncated\":true");
+  }
+
   private static Authorizer reading(String node, String service) {
     return Authorizer.of(
         List.of(
@@ -131,11 +223,12 @@ class HealthSummaryTest {
     register(
         millis,
         Optional.of(service),
-        new Check("n", id, "c", status, "", output, id, "", null, "", "", "", 0, none, 0, 0));
+        new Check(
+            service.node(), id, "c", status, "", output, id, "", null, "", "", "", 0, none, 0, 0));
   }
 
   private void register(long millis, Optional<Service> service, Check check) {
-    Node node = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
+    Node node = new Node("", check.node(), "10.0.0.1", "", null, null, 0, 0);
     var register = new Register(node, false, service, List.of(check));
     catalog.apply(
         List.of(CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
@@ -143,7 +236,9 @@ class HealthSummaryTest {
 
   private String summary(Authorizer caller) {
     return new String(
-        HealthSummary.JSON.bytes(new HealthSummary(catalog.snapshot(), caller)), UTF_8);
+        HealthSummary.JSON.bytes(
+            new HealthSummary(catalog.snapshot(), caller, catalog.digests(), false)),
+        UTF_8);
   }
 
   @Test
@@ -160,7 +255,8 @@ class HealthSummaryTest {
             node, false, Optional.empty(), List.of(Check.of("n", "c", "c", Check.CRITICAL)));
     store.apply(
         List.of(CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
-    var summary = new HealthSummary(store.snapshot(), Authorizer.UNRESTRICTED);
+    var summary =
+        new HealthSummary(store.snapshot(), Authorizer.UNRESTRICTED, store.digests(), false);
     return new String(HealthSummary.JSON.bytes(summary), UTF_8);
   }
 
@@ -180,7 +276,8 @@ class HealthSummaryTest {
             .toList());
     Snapshot state = store.snapshot().metered(new RowMeter(200 * 200));
 
-    assertThatThrownBy(() -> new HealthSummary(state, Authorizer.UNRESTRICTED))
+    assertThatThrownBy(
+            () -> new HealthSummary(state, Authorizer.UNRESTRICTED, store.digests(), false))
         .isInstanceOf(RowMeter.Exceeded.class);
   }
 }
