@@ -31,6 +31,10 @@ final class UdpPackets {
   private static final Logger LOG = LoggerFactory.getLogger(UdpPackets.class);
   private static final int MAX_PACKET_BYTES = 65535;
 
+  /// How many waiting packets are read before timers and connections get their turn. With Netty's
+  /// default of one, pings and acks queue up behind the state exchanges of a busy loop.
+  private static final int PACKETS_PER_ROUND = 256;
+
   private final MessageCodec codec;
   private final Channel channel;
 
@@ -54,7 +58,9 @@ final class UdpPackets {
             .channel(NioDatagramChannel.class)
             .option(ChannelOption.SO_RCVBUF, 2 << 20)
             .option(
-                ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(MAX_PACKET_BYTES))
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new FixedRecvByteBufAllocator(MAX_PACKET_BYTES)
+                    .maxMessagesPerRead(PACKETS_PER_ROUND))
             .handler(new PacketHandler(codec, receiver))
             .bind(address)
             .awaitUninterruptibly();

@@ -45,6 +45,9 @@ final class FailureDetector {
     private final MemberEntry target;
     private final long sentNanos;
 
+    /// The target's incarnation at the first ping. A later one proves that it has run since.
+    private final long incarnation;
+
     /// Called with the ack; null for a regular probe.
     private final @Nullable Consumer<Ack> onAck;
 
@@ -60,6 +63,7 @@ final class FailureDetector {
     private PendingPing(MemberEntry target, long sentNanos, @Nullable Consumer<Ack> onAck) {
       this.target = target;
       this.sentNanos = sentNanos;
+      incarnation = target.incarnation();
       this.onAck = onAck;
     }
 
@@ -194,7 +198,7 @@ final class FailureDetector {
     // member's own connection is slow.
     context.localHealth.change(probe.relays == 0 ? 1 : probe.missingNacks);
     if (probe.target.state() == NodeState.ALIVE || probe.target.state() == NodeState.SUSPECT) {
-      updates.receive(new Suspect(probe.target.incarnation(), probe.target.name(), context.self));
+      updates.receive(new Suspect(probe.incarnation, probe.target.name(), context.self));
     }
   }
 

@@ -187,7 +187,10 @@ final class MembershipUpdates {
       return;
     }
     Suspicion suspicion = entry.suspicion();
-    if (suspicion != null) {
+    if (suspicion != null && update.incarnation() > entry.incarnation()) {
+      // The suspect has refuted the known suspicion, but the new one overtook the refutation.
+      suspect(update, entry);
+    } else if (suspicion != null) {
       if (suspicion.confirm(update.from())) {
         scheduleDead(entry, suspicion.endNanos());
         passOn(update);
@@ -284,7 +287,8 @@ final class MembershipUpdates {
   }
 
   /// Applies the member list of another member. A member that is dead there becomes only suspect
-  /// here, so that it can refute that.
+  /// here, so that it can refute that. A record names no accuser and is no evidence of this
+  /// member's own, so the suspect's name stands in: all copies together count as one accuser.
   ///
   /// @return whether there was more news than is broadcast; further exchanges must spread the rest
   boolean merge(List<NodeRecord> nodes, ConflictChecks conflicts) {
@@ -304,7 +308,7 @@ final class MembershipUpdates {
       switch (record.state()) {
         case ALIVE -> receive(new Alive(record.incarnation(), record.node()), conflicts);
         case LEFT -> receive(new Dead(record.incarnation(), name, name));
-        case SUSPECT, DEAD -> receive(new Suspect(record.incarnation(), name, context.self));
+        case SUSPECT, DEAD -> receive(new Suspect(record.incarnation(), name, name));
       }
     }
   }

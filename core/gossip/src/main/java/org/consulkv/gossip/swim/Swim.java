@@ -77,10 +77,10 @@ public final class Swim {
   ///
   /// @param nowNanos monotonic time in nanoseconds; never less than in the previous call
   public List<SwimEffect> on(SwimInput input, long nowNanos) {
-    context.setNow(nowNanos);
+    context.advanceTo(nowNanos);
     switch (input) {
       case Started _ -> start();
-      case TimePassed _ -> context.timers.runDue(nowNanos);
+      case TimePassed _ -> context.timers.runDue(context.nowNanos());
       case Received(var from, var messages) -> receive(from, messages);
       case StreamAcked(var sequence) -> prober.receiveStreamAck(sequence);
       case StateReceived(var nodes) -> {
@@ -99,7 +99,7 @@ public final class Swim {
 
   /// The time at which the next [TimePassed] is needed, in nanoseconds.
   public long wakeAtNanos() {
-    return context.timers.nextNanos();
+    return context.wakeAtNanos();
   }
 
   /// The states of all members, for a state exchange.

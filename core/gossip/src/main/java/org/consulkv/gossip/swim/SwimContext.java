@@ -39,6 +39,7 @@ final class SwimContext {
   final BroadcastQueue<SwimMessage> updates = new BroadcastQueue<>();
   private List<SwimEffect> effects = new ArrayList<>();
   private long nowNanos;
+  private long stalledNanos;
   private long filledPackets;
 
   SwimContext(
@@ -52,12 +53,28 @@ final class SwimContext {
     localHealth = new LocalHealth(config.awarenessMax() - 1);
   }
 
+  /// The time of the protocol: the driver's time without this member's stalls.
   long nowNanos() {
     return nowNanos;
   }
 
-  void setNow(long nanos) {
-    nowNanos = nanos;
+  /// Starts a step. The time of the protocol stops while a timer is more than a gossip interval
+  /// overdue. A member that was paused or is overloaded has neither sent its pings nor read the
+  /// answers, so that time must not count against the others.
+  void advanceTo(long driverNanos) {
+    nowNanos = driverNanos - stalledNanos;
+    long dueNanos = timers.nextNanos();
+    if (dueNanos < nowNanos) {
+      long stallNanos = Math.max(0, nowNanos - dueNanos - config.gossipInterval().toNanos());
+      stalledNanos += stallNanos;
+      nowNanos -= stallNanos;
+    }
+  }
+
+  /// The driver's time at which the next timer is due; `Long.MAX_VALUE` if there is none.
+  long wakeAtNanos() {
+    long dueNanos = timers.nextNanos();
+    return dueNanos == Long.MAX_VALUE ? dueNanos : dueNanos + stalledNanos;
   }
 
   void emit(SwimEffect effect) {

@@ -43,6 +43,7 @@ final class SwimSimulation {
     final Address address;
     final Swim swim;
     boolean running = true;
+    boolean answersOnlyStreamPings;
     long pausedUntil;
     private long wakeAt = Long.MAX_VALUE;
 
@@ -59,7 +60,7 @@ final class SwimSimulation {
     }
 
     void step(SwimInput input) {
-      if (!running) {
+      if (!running || answersOnlyStreamPings) {
         return;
       }
       if (pausedUntil > nowNanos) {
@@ -107,6 +108,14 @@ final class SwimSimulation {
   SwimSimulation loss(int percent) {
     lossPercent = percent;
     return this;
+  }
+
+  /// Pauses a member again and again, with random lengths up to the given ones.
+  void pauseRepeatedly(Host host, Duration longestPause, Duration longestRun) {
+    host.pausedUntil = nowNanos + randomSource.below(longestPause.toNanos());
+    timers.schedule(
+        host.pausedUntil + 1 + randomSource.below(longestRun.toNanos()),
+        () -> pauseRepeatedly(host, longestPause, longestRun));
   }
 
   void cutOff(Host host) {

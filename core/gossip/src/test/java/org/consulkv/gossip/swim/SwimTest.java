@@ -102,7 +102,7 @@ class SwimTest {
     return pool.deaths + pool.hosts.getFirst().swim.state().toString();
   }
 
-  private static SwimSimulation settled(Gen gen, int members) {
+  static SwimSimulation settled(Gen gen, int members) {
     var pool = new SwimSimulation(gen, LAN).members(members);
     pool.runUntil(pool::allSeeAllAlive, ofSeconds(60));
     pool.run(ofSeconds(10));
