@@ -193,12 +193,12 @@ public final class ClusterMembership implements AutoCloseable {
     if (inWan && wan.isEmpty()) {
       throw new AgentException("Must be a server to join WAN cluster");
     }
-    return join(inWan ? wan.get() : lan, address);
+    return join(inWan ? wan.get() : lan, address, JoinAttempt.KnownMembers.JOIN);
   }
 
-  private int join(Pool pool, String address) {
+  private int join(Pool pool, String address, JoinAttempt.KnownMembers known) {
     try {
-      int joined = JoinAttempt.join(pool.await(), List.of(address));
+      int joined = JoinAttempt.join(pool.await(), List.of(address), known);
       if (joined > 0 && pool.equals(lan)) {
         synchronized (joinErrors) {
           joinErrors.clear();
@@ -380,7 +380,7 @@ public final class ClusterMembership implements AutoCloseable {
         new RetryJoin(
             label,
             retry,
-            address -> join(pool, address),
+            address -> join(pool, address, JoinAttempt.KnownMembers.SKIP),
             entry -> new AddressDiscovery(System.getenv(), clock).addresses(entry),
             lostServers,
             timers,

@@ -16,19 +16,30 @@ import org.consulkv.node.lifecycle.AgentException;
 /// Threading: confined to the thread that joins, which blocks.
 final class JoinAttempt {
   private final GossipPool pool;
+  private final KnownMembers known;
   private final List<String> failures = new ArrayList<>();
   private int joined;
 
-  private JoinAttempt(GossipPool pool) {
+  /// The treatment of an address that belongs to a running member of this agent's pool.
+  enum KnownMembers {
+    /// Exchanges all members with it, as with any other address.
+    JOIN,
+
+    /// Only announces this agent to it, and counts it as joined.
+    SKIP
+  }
+
+  private JoinAttempt(GossipPool pool, KnownMembers known) {
     this.pool = pool;
+    this.known = known;
   }
 
   /// Joins all agents that can be reached.
   ///
   /// @return their number, without this agent itself
   /// @throws AgentException if there are none, with the reason for each address
-  static int join(GossipPool pool, List<String> addresses) {
-    JoinAttempt attempt = new JoinAttempt(pool);
+  static int join(GossipPool pool, List<String> addresses, KnownMembers known) {
+    JoinAttempt attempt = new JoinAttempt(pool, known);
     Set<Address> all = attempt.resolve(addresses);
     boolean self = all.remove(pool.address());
     all.forEach(attempt::join);
@@ -42,7 +53,7 @@ final class JoinAttempt {
   ///
   /// @throws AgentException if it cannot be joined
   static void join(GossipPool pool, Address address) {
-    JoinAttempt attempt = new JoinAttempt(pool);
+    JoinAttempt attempt = new JoinAttempt(pool, KnownMembers.JOIN);
     attempt.join(address);
     if (attempt.joined == 0) {
       throw new AgentException(attempt.message());
@@ -65,7 +76,8 @@ final class JoinAttempt {
 
   private void join(Address address) {
     try {
-      joined += pool.join(List.of(address), true).join();
+      boolean skipped = known == KnownMembers.SKIP && pool.introduceTo(address).join();
+      joined += skipped ? 1 : pool.join(List.of(address), true).join();
     } catch (CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       failures.add(

@@ -2,6 +2,7 @@ package org.consulkv.node.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -115,7 +116,7 @@ final class RetryJoin implements AutoCloseable {
       return;
     }
     List<String> reasons = new ArrayList<>();
-    config.addresses().forEach(address -> join(address, reasons));
+    inOrderOfAttempts(config.addresses()).forEach(address -> join(address, reasons));
     for (AutoJoinEntry discovery : config.discoveries()) {
       if (!completed.contains(discovery)) {
         join(discovery, reasons);
@@ -139,6 +140,16 @@ final class RetryJoin implements AutoCloseable {
     return !closed;
   }
 
+  /// A client agent starts at a random address, because only the first that answers sends all
+  /// members. In the configured order, one server would send them to the whole fleet.
+  private List<String> inOrderOfAttempts(List<String> addresses) {
+    List<String> order = new ArrayList<>(addresses);
+    if (lostServers != null && order.size() > 1) {
+      Collections.rotate(order, (int) randomSource.below(order.size()));
+    }
+    return order;
+  }
+
   private void join(String address, List<String> reasons) {
     try {
       if (!reached.containsKey(address)) {
@@ -160,7 +171,7 @@ final class RetryJoin implements AutoCloseable {
           .addKeyValue("cluster", label)
           .addKeyValue("addresses", found)
           .log("discovered agents");
-      found.forEach(address -> join(address, reasons));
+      inOrderOfAttempts(found).forEach(address -> join(address, reasons));
       if (reached.keySet().containsAll(found)
           && found.stream().anyMatch(address -> reached.getOrDefault(address, 0) > 0)) {
         completed.add(discovery);

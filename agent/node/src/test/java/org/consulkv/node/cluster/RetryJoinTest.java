@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,6 +72,24 @@ class RetryJoinTest {
       time.advance(ofSeconds(1));
       assertThat(tried).hasSizeLessThan(40);
     }
+  }
+
+  @Test
+  void spreadsTheFirstJoinsOfClientAgentsOverAllAddresses() {
+    random = new SeededRandomSource(1);
+    List<String> servers = List.of("a", "b", "c");
+    up.addAll(servers);
+    List<String> first = new ArrayList<>();
+
+    for (int i = 0; i < 300; i++) {
+      tried.clear();
+      start(new JoinConfig.Retry(servers, List.of(), ofSeconds(30), 0), () -> false);
+      assertThat(tried).containsExactlyInAnyOrderElementsOf(servers);
+      first.add(tried.getFirst());
+    }
+
+    assertThat(servers)
+        .allSatisfy(server -> assertThat(Collections.frequency(first, server)).isBetween(70, 130));
   }
 
   @Test

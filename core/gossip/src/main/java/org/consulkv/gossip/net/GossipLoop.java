@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
 import org.consulkv.gossip.coordinate.Coordinate;
+import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.gossip.serf.QueryListener;
 import org.consulkv.gossip.serf.QueryOptions;
@@ -24,6 +25,7 @@ import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.serf.SerfStats;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.gossip.swim.Node;
+import org.consulkv.gossip.swim.NodeRecord;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.swim.SwimMetrics;
 import org.consulkv.gossip.wire.StreamMessage;
@@ -72,6 +74,7 @@ final class GossipLoop {
   private long wakeAtNanos = Long.MAX_VALUE;
   private Bytes ackPayload = Bytes.EMPTY;
   private long lastHandle;
+  private boolean hasJoined;
   private boolean loggedConflict;
   private boolean loggedFull;
   private volatile Coordinate coordinate = Coordinate.ORIGIN;
@@ -267,6 +270,29 @@ final class GossipLoop {
             answer instanceof ProbeAnswer(var ack)
                 ? CompletableFuture.completedFuture(ack.payload())
                 : CompletableFuture.failedFuture(new IOException("the answer is no ack")));
+  }
+
+  /// Records that this member has exchanged state with a pool at its own request.
+  void joined() {
+    hasJoined = true;
+    step(new SerfInput.JoinedPool());
+  }
+
+  /// As [GossipPool#introduceTo].
+  CompletableFuture<Boolean> introduceTo(Member member) {
+    if (!hasJoined) {
+      return CompletableFuture.completedFuture(false);
+    }
+    NodeRecord self = serf.findRecord(name).orElseThrow();
+    Objects.requireNonNull(packets)
+        .send(
+            member.address(),
+            false,
+            List.of(new SwimMessage.Alive(self.incarnation(), self.node())));
+    // The timeout is that of a join: a short one would add joins just when the member is busy.
+    return Objects.requireNonNull(exchanges)
+        .exchange(member.address(), new Probe(new SwimMessage.Ping(0, member.name(), null, name)))
+        .handle((answer, _) -> answer instanceof ProbeAnswer);
   }
 
   void setAckPayload(Bytes payload) {

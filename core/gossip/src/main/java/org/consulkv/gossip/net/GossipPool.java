@@ -216,6 +216,19 @@ public final class GossipPool implements AutoCloseable {
     return onLoop(() -> PoolJoin.join(loop, addresses, ignoreOld)).thenCompose(joined -> joined);
   }
 
+  /// Announces this member to a member of the pool that it has joined, and pings that one over TCP.
+  /// Unlike [#join], the cost does not depend on the size of the pool.
+  ///
+  /// @return false if the address needs a join, because it may belong to another pool: no member
+  ///   that is alive has it, that member does not answer, or this member has not joined yet
+  public CompletableFuture<Boolean> introduceTo(Address other) {
+    return members().stream()
+        .filter(member -> member.status() == MemberStatus.ALIVE && member.address().equals(other))
+        .findFirst()
+        .map(member -> onLoop(() -> loop.introduceTo(member)).thenCompose(answered -> answered))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+
   /// Leaves the pool. Completes when that was broadcast; then the pool must be closed.
   public CompletableFuture<Void> leave() {
     eventLoop.execute(() -> loop.step(new SerfInput.Leave()));

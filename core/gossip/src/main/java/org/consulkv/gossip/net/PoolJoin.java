@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.gossip.serf.SerfInput;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
@@ -111,7 +110,7 @@ final class PoolJoin {
 
   private void finish() {
     if (reached > 0) {
-      loop.step(new SerfInput.JoinedPool());
+      loop.joined();
       result.complete(reached);
     } else {
       result.completeExceptionally(new IOException(String.join("; ", failures)));

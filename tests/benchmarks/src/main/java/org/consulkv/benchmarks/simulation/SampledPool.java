@@ -2,6 +2,8 @@ package org.consulkv.benchmarks.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.consulkv.base.binary.Bytes;
@@ -79,7 +81,8 @@ final class SampledPool {
     return own != null ? own : sample.get(machine.number() % sample.size());
   }
 
-  /// Starts a process, which joins each server that runs, as with `retry_join`.
+  /// Starts a process, as with `retry_join`: it joins one server, and introduces itself to the
+  /// others if that server knows them to be alive.
   void start(Machine machine) {
     if (machine.number() >= sampleSize) {
       startModelled(machine);
@@ -89,8 +92,14 @@ final class SampledPool {
     byNumber[machine.number()] = member;
     sample.add(member);
     member.step(new SerfInput.Started());
-    for (GossipMember server : servers()) {
-      if (server != member) {
+    for (GossipMember server : serversFromRandom()) {
+      if (server == member) {
+        continue;
+      }
+      if (member.alive.get(server.machine.number())) {
+        NodeRecord own = member.serf.findRecord(machine.name()).orElseThrow();
+        introduce(machine, own.incarnation(), server);
+      } else {
         exchange(member, server);
       }
     }
@@ -107,9 +116,15 @@ final class SampledPool {
   private void startModelled(Machine machine) {
     long incarnation = ++incarnations[machine.number()];
     var records = List.of(new NodeRecord(machine.node(), incarnation, NodeState.ALIVE));
-    for (GossipMember server : servers()) {
-      exchanges.count((server.alive.cardinality() + 1L) * recordBytes);
-      server.step(new SerfInput.StateReceived(records, Bytes.EMPTY, false));
+    BitSet known = new BitSet();
+    for (GossipMember server : serversFromRandom()) {
+      if (known.get(server.machine.number())) {
+        introduce(machine, incarnation, server);
+      } else {
+        known.or(server.alive);
+        exchanges.count((server.alive.cardinality() + 1L) * recordBytes);
+        server.step(new SerfInput.StateReceived(records, Bytes.EMPTY, false));
+      }
     }
     MsgWriter intent = new MsgWriter().type(JOIN_INTENT).map(2);
     intent.text("LTime").integer(1).text("Node").text(machine.name());
@@ -122,7 +137,16 @@ final class SampledPool {
     network.anyOf(sample).step(new SerfInput.Received(from.node().address(), List.of(message)));
   }
 
-  private List<GossipMember> servers() {
+  private void introduce(Machine machine, long incarnation, GossipMember server) {
+    List<SwimMessage> alive = List.of(new SwimMessage.Alive(incarnation, machine.node()));
+    if (!network.losesPacket()) {
+      countAtServer(server, alive);
+      server.step(new SerfInput.Received(machine.node().address(), alive));
+    }
+  }
+
+  /// The servers that run, starting with a random one.
+  private List<GossipMember> serversFromRandom() {
     List<GossipMember> servers = new ArrayList<>();
     for (int i = 0; i < Machine.SERVERS; i++) {
       GossipMember server = byNumber[i];
@@ -130,6 +154,7 @@ final class SampledPool {
         servers.add(server);
       }
     }
+    Collections.rotate(servers, (int) network.random.below(servers.size()));
     return servers;
   }
 
