@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.consulkv.gossip.swim.Address;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 
@@ -46,14 +47,26 @@ final class Network {
 
   /// Timers that have no effect while the machine is down.
   Timers timersOf(Machine machine) {
-    return (delay, action) ->
-        time.after(
+    return new Timers() {
+      @Override
+      public Scheduled after(Duration delay, Runnable action) {
+        return time.after(
             delay,
             () -> {
               if (runs(machine)) {
                 action.run();
               }
             });
+      }
+
+      // Calls fail as expected while the servers are down.
+      @Override
+      public void taskFailed(String name, Throwable cause) {
+        if (!(cause instanceof ApiException)) {
+          Timers.super.taskFailed(name, cause);
+        }
+      }
+    };
   }
 
   <T> T anyOf(List<T> choices) {
