@@ -77,6 +77,7 @@ nav:
       - Keys in detail: reference/kv.md
       - Keys from files in detail: reference/kv-sync.md
       - Keys with health in detail: reference/key-health.md
+      - Health thresholds: reference/health-thresholds.md
       - Streams in detail: reference/streams.md
       - Operations in detail: reference/operations.md
       - Options of checks in detail: reference/check-options.md

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.mesh.configentry.ConfigEntries;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigTree;
@@ -31,6 +32,7 @@ public record AgentConfig(
     DnsConfig dns,
     UiConfig ui,
     QueryConfig queries,
+    HealthThresholds thresholds,
     CacheConfig cache,
     KvConfig kv,
     SessionConfig sessions,
@@ -78,6 +80,7 @@ public record AgentConfig(
         DnsConfig.of(values, current, node.datacenter()),
         UiConfig.of(values),
         QueryConfig.of(values),
+        HealthThresholdsBuilder.build(values, role),
         CacheConfig.of(values),
         KvConfig.of(values),
         SessionConfig.of(values),

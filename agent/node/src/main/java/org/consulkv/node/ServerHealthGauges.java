@@ -11,6 +11,8 @@ import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ServerConditions;
+import org.consulkv.server.cluster.condition.ThresholdReport;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.security.acl.AclReplicator;
 
 /// Gauges for the health and capacity of the servers. The leader knows the health of all servers; a
@@ -22,6 +24,15 @@ final class ServerHealthGauges {
       Metrics metrics, Server server, ClusterMembership cluster, String datacenter) {
     StateGauges.register(
         metrics, server.reads()::uncheckedSnapshot, server.store().digests(), datacenter);
+    HealthThresholds thresholds = server.config().thresholds();
+    metrics.gauge(
+        GaugeMetric.HEALTH_BELOW_THRESHOLD,
+        () -> ThresholdReport.ofServices(server.reads().uncheckedSnapshot(), thresholds).size(),
+        "service");
+    metrics.gauge(
+        GaugeMetric.HEALTH_BELOW_THRESHOLD,
+        () -> ThresholdReport.ofKeyPrefixes(server.reads().uncheckedSnapshot(), thresholds).size(),
+        "key_prefix");
     CallerGauges.register(metrics, server.load()::rates);
     metrics.gauge(GaugeMetric.RAFT_APPLIED_INDEX, () -> server.status().appliedIndex());
     metrics.gauge(GaugeMetric.RAFT_LAST_INDEX, () -> server.status().lastLogIndex());

@@ -373,7 +373,8 @@ final class ServerNode implements AutoCloseable {
         defaults.tombstoneGranularity(),
         config.raft().rpcHoldTimeout(),
         serverLimits(config.kv()),
-        acl(config));
+        acl(config),
+        config.thresholds());
   }
 
   private static ServerLimits serverLimits(KvConfig kv) {

@@ -77,6 +77,7 @@ record PreparedQueryExecutor(
         execution.query().service().service(),
         execution.nodes(),
         ttl.isEmpty() ? Optional.<Duration>empty() : Optional.of(GoDuration.parse(ttl)),
-        !execution.query().service().near().isEmpty() || execution.failovers() > 0);
+        !execution.query().service().near().isEmpty() || execution.failovers() > 0,
+        execution.belowThreshold());
   }
 }

@@ -146,6 +146,7 @@ public final class Server implements AutoCloseable {
             reads,
             probes,
             config.acl(),
+            config.thresholds(),
             context.cluster(),
             clock,
             randomSource,
@@ -181,6 +182,7 @@ public final class Server implements AutoCloseable {
             randomSource,
             aclResolver,
             blockingQueries.evaluator(),
+            config.thresholds(),
             config.datacenter());
 
     var aclReplicator = new AclReplicator(writes, store::snapshot, clock, timers, config.acl());

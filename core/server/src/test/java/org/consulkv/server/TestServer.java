@@ -53,7 +53,8 @@ public final class TestServer {
             defaults.tombstoneGranularity(),
             defaults.holdTimeout(),
             defaults.limits(),
-            new AclSettings(false, true, defaults.datacenter(), ""));
+            new AclSettings(false, true, defaults.datacenter(), ""),
+            defaults.thresholds());
     server = Server.start(log, store, time, time, new SeededRandomSource(seed), config);
     log.lead(true);
   }

@@ -32,6 +32,11 @@ public enum GaugeMetric implements Metric {
       "requests/s",
       "Recent rate of requests, for the ten callers with the highest. Not in Consul.",
       "caller"),
+  HEALTH_BELOW_THRESHOLD(
+      "health.below_threshold",
+      "services or prefixes",
+      "Services and key prefixes whose lookups ignore failing checks. Not in Consul.",
+      "kind"),
   HOST_CPU_IDLE("host.cpu.idle", "%", "Time in which a processor was idle.", "cpu"),
   HOST_CPU_IOWAIT(
       "host.cpu.iowait",

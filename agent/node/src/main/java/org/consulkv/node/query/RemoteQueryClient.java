@@ -8,9 +8,9 @@ import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.node.query.QueryCalls.RemoteQuery;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.RemoteDatacenters;
-import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.query.PreparedQuery;
 
 /// Executes prepared queries in other datacenters, through their servers.
@@ -46,7 +46,7 @@ public final class RemoteQueryClient implements RemoteDatacenters {
   }
 
   @Override
-  public CompletableFuture<List<Health>> execute(
+  public CompletableFuture<InstanceSet> execute(
       String datacenter, PreparedQuery query, ExecuteOptions options) {
     var request =
         new RemoteQuery(query, Math.max(0, options.limit()), options.connect(), options.token());
@@ -60,6 +60,7 @@ public final class RemoteQueryClient implements RemoteDatacenters {
             .withoutWaiting();
     return router
         .toDatacenter(datacenter, routedCall)
-        .thenApply(found -> QueryCalls.EXECUTE.decodeResponse(found).instances());
+        .thenApply(QueryCalls.EXECUTE::decodeResponse)
+        .thenApply(found -> new InstanceSet(found.instances(), found.belowThreshold()));
   }
 }

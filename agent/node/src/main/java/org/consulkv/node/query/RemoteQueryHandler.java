@@ -43,7 +43,9 @@ public final class RemoteQueryHandler {
             new QueryOperations.ExecuteRemote(queries, call.query(), options),
             QueryOptions.STALE)
         .thenApplyAsync(
-            found -> QueryCalls.EXECUTE.encodeResponse(new Instances(found.value())),
+            found ->
+                QueryCalls.EXECUTE.encodeResponse(
+                    new Instances(found.value().instances(), found.value().belowThreshold())),
             CallWorkers.of(RpcPeer.current()));
   }
 }

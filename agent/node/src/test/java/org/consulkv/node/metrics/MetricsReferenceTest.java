@@ -43,7 +43,7 @@ class MetricsReferenceTest {
           new Topic("Stored data", "state", "Each server reports its own copy."),
           new Topic(
               "Keys, sessions, catalog and queries",
-              "kv|kvs|txn|session|session_ttl|catalog|prepared-query",
+              "kv|kvs|txn|session|session_ttl|catalog|health|prepared-query",
               "After 2,000 series of `catalog.service.*`, further services and tags are counted"
                   + " without labels."),
           new Topic(

@@ -107,10 +107,21 @@ public final class Client {
     private volatile boolean written;
     private volatile boolean filtered;
     private volatile Consumer<RequestFailure> failureListener = _ -> {};
+    private volatile Runnable thresholdListener = () -> {};
 
     /// Sets the listener that learns of each failure before its [ClientError] is thrown.
     public void onFailure(Consumer<RequestFailure> listener) {
       failureListener = listener;
+    }
+
+    /// Sets the listener that learns of each call of [#reportBelowThreshold].
+    public void onBelowThreshold(Runnable listener) {
+      thresholdListener = listener;
+    }
+
+    /// Reports a result for which failing checks were ignored.
+    public void reportBelowThreshold() {
+      thresholdListener.run();
     }
 
     ClientError failed(RequestFailure failure) {
@@ -126,6 +137,9 @@ public final class Client {
       reads.incrementAndGet();
       if (response.header("X-Consul-Results-Filtered-By-Acls").equals("true")) {
         filtered = true;
+      }
+      if (response.header("X-Consul-Below-Threshold").equals("true")) {
+        reportBelowThreshold();
       }
     }
 

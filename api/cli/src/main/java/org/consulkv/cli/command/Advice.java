@@ -35,11 +35,18 @@ public final class Advice {
   }
 
   /// Explains the failures of this client, and of those derived from it, when they are printed.
+  /// Also explains results that a health threshold has changed.
   public static void install(Client client, Options options, Terminal terminal) {
     var advice = new Advice(client, options);
     client
         .usage()
         .onFailure(failure -> terminal.hintAfter(failure.message(), () -> advice.on(failure)));
+    client
+        .usage()
+        .onBelowThreshold(() ->
+            terminal.hint(
+                "Too few checks pass, so the result includes what fails them (health threshold)."
+                    + " \"consul health\" shows why."));
   }
 
   /// Returns the hints for lists from which access control has removed results, if there are any.

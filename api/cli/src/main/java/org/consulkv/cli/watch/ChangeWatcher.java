@@ -116,6 +116,11 @@ public final class ChangeWatcher {
       switch (event.text("Type")) {
         case "error" -> throw new ClientError(event.text("Message"));
         case "reset", "put", "delete", "sync" -> events.add(event);
+        case "threshold" -> {
+          if (event.isTrue("BelowThreshold")) {
+            client.usage().reportBelowThreshold();
+          }
+        }
         default -> {} // heartbeats, and events of later releases
       }
       if (event.isTrue("Last") || event.text("Type").equals("sync")) {

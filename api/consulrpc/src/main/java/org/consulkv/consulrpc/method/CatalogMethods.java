@@ -21,6 +21,7 @@ import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.GatewayJson;
+import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.HealthReads.CheckSelection;
 import org.consulkv.server.discovery.catalog.HealthReads.Target;
@@ -50,7 +51,6 @@ final class CatalogMethods {
   /// The read of a subscription. It is a method so that it is forwarded like the others.
   static final String SUBSCRIPTION = "Subscription.Read";
 
-  private static final String NOT_CRITICAL = "not Checks.Status == critical";
   private static final Writer<List<Health>> HEALTH = InstanceJson.HEALTH.list()::write;
   private static final Writer<List<Instance>> INSTANCES = InstanceJson.FLAT.list()::write;
 
@@ -257,19 +257,19 @@ final class CatalogMethods {
         call.flag("Connect")
             ? Target.CONNECT
             : call.flag("Ingress") ? Target.INGRESS : Target.DIRECT;
-    String given = call.text("Filter");
-    String filter =
+    HealthFilter health =
         switch (call.text("HealthFilterType")) {
-          case "", "2" -> given;
-          case "1" -> NOT_CRITICAL + (given.isEmpty() ? "" : " and (" + given + ")");
+          case "" -> HealthFilter.ANY;
+          case "1" -> HealthFilter.NOT_CRITICAL;
+          case "2" -> HealthFilter.PASSING;
           default -> throw call.unknown("HealthFilterType");
         };
     return new HealthReads.Instances(
         call.required("ServiceName"),
         target,
-        call.text("HealthFilterType").equals("2"),
+        health,
         tags(call),
-        list(call, Filter.parse(filter, CatalogSelectors.HEALTH)),
+        list(call, Filter.parse(call.text("Filter"), CatalogSelectors.HEALTH)),
         addresses(call));
   }
 

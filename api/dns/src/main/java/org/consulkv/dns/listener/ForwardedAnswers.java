@@ -93,7 +93,9 @@ final class ForwardedAnswers {
         Answer.Order.FIXED,
         0,
         message.getSection(Section.AUTHORITY),
-        extras);
+        extras,
+        false,
+        ResponseBuilder.isBelowThreshold(message));
   }
 
   /// @param extras the additional records that do not belong to an earlier group

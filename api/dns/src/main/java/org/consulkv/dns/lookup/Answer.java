@@ -19,6 +19,7 @@ import org.xbill.DNS.Type;
 /// @param authority the records of the authority section
 /// @param extras additional records that do not belong to a choice, and may be omitted
 /// @param restricted whether it is empty, and the caller may not read everything of its kind
+/// @param belowThreshold whether failing checks were ignored, because too few instances pass
 public record Answer(
     int rcode,
     List<RecordGroup> choices,
@@ -26,7 +27,8 @@ public record Answer(
     int most,
     List<Record> authority,
     List<Record> extras,
-    boolean restricted) {
+    boolean restricted,
+    boolean belowThreshold) {
 
   /// The order of the choices.
   public enum Order {
@@ -91,7 +93,7 @@ public record Answer(
     extras = List.copyOf(extras);
   }
 
-  /// An answer that is not restricted.
+  /// An answer without an Extended DNS Error.
   public Answer(
       int rcode,
       List<RecordGroup> choices,
@@ -99,11 +101,11 @@ public record Answer(
       int most,
       List<Record> authority,
       List<Record> extras) {
-    this(rcode, choices, order, most, authority, extras, false);
+    this(rcode, choices, order, most, authority, extras, false, false);
   }
 
   Answer asRestricted() {
-    return new Answer(rcode, choices, order, most, authority, extras, true);
+    return new Answer(rcode, choices, order, most, authority, extras, true, belowThreshold);
   }
 
   /// An answer without records.
@@ -139,7 +141,9 @@ public record Answer(
         order,
         most,
         authority,
-        extras);
+        extras,
+        restricted,
+        belowThreshold);
   }
 
   /// Whether a choice has node metadata among its additional records.
@@ -151,6 +155,6 @@ public record Answer(
   /// This answer without node metadata among the additional records of its choices.
   public Answer withoutNodeMeta() {
     List<RecordGroup> shortened = choices.stream().map(RecordGroup::withoutNodeMeta).toList();
-    return new Answer(rcode, shortened, order, most, authority, extras);
+    return new Answer(rcode, shortened, order, most, authority, extras, restricted, belowThreshold);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
@@ -44,7 +45,8 @@ final class InstanceAnswers {
     this.soa = soa;
   }
 
-  Answer answer(List<Health> instances, Question question, long ttl, Order order) {
+  Answer answer(InstanceSet found, Question question, long ttl, Order order) {
+    List<Health> instances = found.instances();
     if (instances.isEmpty()) {
       return Answer.nothing(Rcode.NXDOMAIN, soa, order);
     }
@@ -56,16 +58,8 @@ final class InstanceAnswers {
     }
     boolean alias = !srv && choices.getFirst().records().getFirst() instanceof CNAMERecord;
     int most = alias ? 1 : srv ? 0 : zone.config().addressLimit();
-    return new Answer(Rcode.NOERROR, choices, order, most, List.of(), List.of());
-  }
-
-  /// Whether the health of an instance allows clients to use it.
-  static boolean isUsable(Health instance, boolean onlyPassing) {
-    return instance.checks().stream()
-        .noneMatch(check ->
-            onlyPassing
-                ? !check.status().equals(Check.PASSING)
-                : check.status().equals(Check.CRITICAL));
+    return new Answer(
+        Rcode.NOERROR, choices, order, most, List.of(), List.of(), false, found.belowThreshold());
   }
 
   private List<RecordGroup> addresses(List<Health> instances, Question question, long ttl) {

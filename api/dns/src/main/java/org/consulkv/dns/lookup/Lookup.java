@@ -19,6 +19,8 @@ import org.consulkv.dns.lookup.ParsedName.OfQuery;
 import org.consulkv.dns.lookup.ParsedName.OfService;
 import org.consulkv.dns.lookup.ParsedName.Unknown;
 import org.consulkv.server.discovery.catalog.CatalogReader;
+import org.consulkv.server.discovery.catalog.HealthFilter;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Service;
 import org.xbill.DNS.AAAARecord;
@@ -196,25 +198,26 @@ public final class Lookup {
     return datacenter.isPresent() && !zone.isLocal(datacenter.get());
   }
 
-  private List<Health> usable(List<Health> instances, Optional<String> tag) {
-    boolean onlyPassing = zone.config().onlyPassing();
-    return instances.stream()
-        .filter(instance -> tag.isEmpty() || hasTag(instance.service(), tag.get()))
-        .filter(instance -> InstanceAnswers.isUsable(instance, onlyPassing))
-        .toList();
+  private InstanceSet usable(InstanceSet all, Optional<String> tag) {
+    HealthFilter health = HealthFilter.of(zone.config().onlyPassing());
+    return all.with(
+        all.instances().stream()
+            .filter(instance -> tag.isEmpty() || hasTag(instance.service(), tag.get()))
+            .filter(instance -> health.admits(instance, all.belowThreshold()))
+            .toList());
   }
 
   /// The instances that have a port of this name, with it as their port; all if no port is named.
-  private static List<Health> atPort(List<Health> instances, Optional<String> port) {
+  private static InstanceSet atPort(InstanceSet all, Optional<String> port) {
     if (port.isEmpty()) {
-      return instances;
+      return all;
     }
     List<Health> selected = new ArrayList<>();
-    for (Health one : instances) {
+    for (Health one : all.instances()) {
       AddressSelector.atPort(one.service(), port.get())
           .ifPresent(service -> selected.add(new Health(one.node(), service, one.checks())));
     }
-    return selected;
+    return all.with(selected);
   }
 
   private static boolean hasTag(Service service, String tag) {
@@ -232,7 +235,7 @@ public final class Lookup {
     catalogReader.count(result.instances());
     long ttl = result.ttl().orElse(NO_TTL).toSeconds();
     return instances.answer(
-        result.instances(),
+        new InstanceSet(result.instances(), result.belowThreshold()),
         question,
         result.ttl().isPresent() ? ttl : zone.serviceTtl(result.service()),
         result.near() ? Order.NEAREST : Order.ANY);

@@ -18,7 +18,13 @@ public interface QueryExecutor {
   /// @param service the name of the service
   /// @param ttl the TTL that the query defines, if it does
   /// @param near whether the instances are sorted by distance
-  record Result(String service, List<Health> instances, Optional<Duration> ttl, boolean near) {
+  /// @param belowThreshold whether failing checks were ignored
+  record Result(
+      String service,
+      List<Health> instances,
+      Optional<Duration> ttl,
+      boolean near,
+      boolean belowThreshold) {
     public Result {
       instances = List.copyOf(instances);
     }

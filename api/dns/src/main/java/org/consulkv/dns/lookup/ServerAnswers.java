@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.consulkv.server.discovery.catalog.CatalogReader;
+import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Node;
 import org.xbill.DNS.Name;
@@ -43,10 +44,9 @@ final class ServerAnswers {
 
   private List<RecordGroup> servers(CatalogReader catalog) {
     List<RecordGroup> servers = new ArrayList<>();
-    for (Health server : catalog.health(SERVERS)) {
-      if (InstanceAnswers.isUsable(server, false)) {
-        server(server.node()).ifPresent(servers::add);
-      }
+    for (Health server :
+        catalog.health(SERVERS).admittedBy(HealthFilter.NOT_CRITICAL).instances()) {
+      server(server.node()).ifPresent(servers::add);
     }
     return servers;
   }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import org.consulkv.dns.message.ResponsePartsCodec.ResponseParts;
 /// Threading: thread-safe. Writing reorders the choices, under the lock of their array.
 public final class DnsResponse {
   private static final int HEADER = 12;
+  private static final int OPT_HEADER = 11;
   private static final int COUNTS = 8;
 
   private final int flags;
@@ -88,6 +90,11 @@ public final class DnsResponse {
             authority,
             extras,
             restricted));
+  }
+
+  /// The options of its OPT record; none without one.
+  byte[] options() {
+    return Arrays.copyOfRange(opt, Math.min(OPT_HEADER, opt.length), opt.length);
   }
 
   /// Encodes the response for another agent, which then writes it for its clients.

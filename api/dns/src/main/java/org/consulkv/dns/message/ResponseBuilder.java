@@ -1,12 +1,15 @@
 package org.consulkv.dns.message;
 
+import java.util.Arrays;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.DNSOutput;
+import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -21,6 +24,12 @@ import org.xbill.DNS.Type;
 /// @param recursion whether recursors are available, which every response announces
 public record ResponseBuilder(DnsConfig config, boolean recursion) {
   private static final byte[] NOTHING = {};
+
+  /// The Extended DNS Error "Other" (RFC 8914, 4.1), which may accompany a successful answer.
+  private static final byte[] BELOW_THRESHOLD =
+      new ExtendedErrorCodeOption(
+              ExtendedErrorCodeOption.OTHER, "service is below its health threshold")
+          .toWire();
 
   /// An authoritative answer. SRV records come with node metadata only if the whole answer fits, so
   /// that metadata never displaces instances or their addresses.
@@ -49,10 +58,7 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
         new DnsResponse.Content(
             flags(query, answer.rcode()) | DnsQuery.bit(Flags.AA),
             bytes(question),
-            opt(
-                query,
-                answer.order() == Order.NEAREST,
-                answer.restricted() ? TokenProblem.RESTRICTED.option() : NOTHING),
+            opt(query, answer.order() == Order.NEAREST, extendedError(answer)),
             choices,
             answer.order() == Order.ANY,
             new DnsResponse.Limits(
@@ -62,9 +68,24 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
             answer.restricted()));
   }
 
+  private static byte[] extendedError(Answer answer) {
+    if (answer.restricted()) {
+      return TokenProblem.RESTRICTED.option();
+    }
+    return answer.belowThreshold() ? BELOW_THRESHOLD : NOTHING;
+  }
+
+  /// Whether a server has reported [Answer#belowThreshold] in its response.
+  public static boolean isBelowThreshold(Message response) {
+    return response.getOPT() != null
+        && response.getOPT().getOptions().stream()
+            .anyMatch(option -> Arrays.equals(option.toWire(), BELOW_THRESHOLD));
+  }
+
   /// Turns the response to the [general][DnsQuery#general] form of a query into that to the query.
   public static DnsResponse addressed(DnsResponse general, DnsQuery query, Record question) {
-    return general.with(query.repeatedFlags(), bytes(question), opt(query, false, NOTHING));
+    return general.with(
+        query.repeatedFlags(), bytes(question), opt(query, false, general.options()));
   }
 
   /// A response that has only an error code.

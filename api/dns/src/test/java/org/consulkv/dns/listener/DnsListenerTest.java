@@ -128,7 +128,7 @@ class DnsListenerTest {
           public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
             List<Health> all = catalog.health("web");
             List<Health> found = available.get() ? all : List.of();
-            return Optional.of(new Result("web", found, Optional.empty(), true));
+            return Optional.of(new Result("web", found, Optional.empty(), true, false));
           }
         });
     try (TestDnsListener other = new TestDnsListener(catalog, SocketTransport.best())) {
@@ -153,7 +153,7 @@ class DnsListenerTest {
 
           private Optional<Result> web() {
             List<Health> found = catalog.health("web");
-            return Optional.of(new Result("web", found, Optional.empty(), false));
+            return Optional.of(new Result("web", found, Optional.empty(), false, false));
           }
 
           @Override

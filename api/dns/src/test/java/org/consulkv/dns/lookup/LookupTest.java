@@ -136,7 +136,11 @@ class LookupTest {
             return nameOrId.equals("nearest.web")
                 ? Optional.of(
                     new Result(
-                        "web", catalog.health("web"), Optional.of(Duration.ofSeconds(17)), true))
+                        "web",
+                        catalog.health("web"),
+                        Optional.of(Duration.ofSeconds(17)),
+                        true,
+                        false))
                 : Optional.empty();
           }
         });

@@ -19,12 +19,14 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.cluster.condition.ThresholdReport;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.catalog.HealthDetails;
 import org.consulkv.server.discovery.catalog.HealthDetails.DetailedCheck;
 import org.consulkv.server.discovery.catalog.HealthDetails.DetailedHealth;
+import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.HealthReads.Target;
 import org.consulkv.server.discovery.catalog.InstanceJson;
@@ -57,6 +59,9 @@ public final class HealthRoutes {
       ResponseFormat.list(DetailedCheck.JSON::write);
   private static final ResponseFormat<List<DetailedHealth>> DETAILED_INSTANCES =
       ResponseFormat.list(DetailedHealth.JSON::write);
+
+  private static final ResponseFormat<List<ThresholdReport>> THRESHOLDS =
+      ResponseFormat.list(ThresholdReport.JSON::write);
 
   private static final String INVALID_PASSING = "Invalid value for ?passing";
 
@@ -119,6 +124,14 @@ public final class HealthRoutes {
                 Route.Trait.ERRORS_CARRY_META,
                 Route.Trait.REPORTS_CONSISTENCY,
                 Route.Trait.REFUSES_NAMESPACES));
+    routes
+        .at("/v1/health/thresholds")
+        .onBlockingGet(
+            Guard.FILTERED, call -> reading.answer(call, new ThresholdReport.All(), THRESHOLDS))
+        .describe(
+            "listBelowThreshold",
+            "List the services and key prefixes that are below their health threshold",
+            ApiType.THRESHOLD_REPORT.list());
     List.of(
             routes
                 .at("/v1/health/service/{service}")
@@ -202,7 +215,7 @@ public final class HealthRoutes {
         new HealthReads.Instances(
             name,
             target,
-            passing.get(),
+            passing.get() ? HealthFilter.PASSING : HealthFilter.ANY,
             request.query().all(Parameter.TAG),
             detailed == null
                 ? list(request, CatalogSelectors.HEALTH)

@@ -26,6 +26,7 @@ import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.condition.ConditionReport;
+import org.consulkv.server.cluster.condition.ThresholdReport;
 import org.consulkv.server.cluster.operator.LoadOperations;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
 import org.consulkv.server.discovery.catalog.CatalogJson;
@@ -81,6 +82,7 @@ final class ApiObjects {
       case KV_ENTRY -> mapped(KvMappings.DETAILED);
       case KV_VERSION -> mapped(KvMappings.VERSION, KvMappings.KEY_VERSION);
       case KEY_HEALTH -> mapped(KeyHealthJson.KEY_REPORT);
+      case THRESHOLD_REPORT -> mapped(ThresholdReport.JSON);
       case KEY_CHECK -> mapped(KeyHealthJson.CHECK);
       case SESSION -> mapped(SessionJson.SESSION, SessionJson.REQUEST);
 

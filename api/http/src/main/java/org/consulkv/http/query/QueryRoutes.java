@@ -238,8 +238,9 @@ public final class QueryRoutes {
     boolean pretty = request.pretty();
 
     long instances = result.nodes().size();
+    Response head = head(request, options);
     request.send(
-        head(request, options)
+        (result.belowThreshold() ? head.header(Headers.BELOW_THRESHOLD, "true") : head)
             .headerLines(Headers.JSON)
             .body(
                 request.exchange().allocator(),

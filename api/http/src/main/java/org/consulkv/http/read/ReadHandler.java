@@ -149,6 +149,11 @@ public final class ReadHandler {
     public ReadResult<T> encode(T value, boolean filtered) {
       return new ReadResult<>(value, format, pretty, filtered);
     }
+
+    @Override
+    public ReadResult<T> belowThreshold(ReadResult<T> response) {
+      return response.asBelowThreshold();
+    }
   }
 
   /// Answers a read of the caller's own token, on a route that is open to everybody. Only a token
@@ -275,6 +280,9 @@ public final class ReadHandler {
     queryHeaders(reply, options, result.index());
     if (hasToken && result.value().isFiltered()) {
       reply.header(Headers.FILTERED, "true");
+    }
+    if (result.value().isBelowThreshold()) {
+      reply.header(Headers.BELOW_THRESHOLD, "true");
     }
     if (route.has(Route.Trait.REPORTS_CONSISTENCY)) {
       reply.header(Headers.CONSISTENCY, options.effective());

@@ -24,6 +24,7 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   private final ResponseFormat<T> format;
   private final boolean pretty;
   private final boolean filtered;
+  private final boolean belowThreshold;
   private volatile @Nullable SharedBody encoded;
 
   /// The format's estimate of the body, or more if that was too low; 0 until it is needed.
@@ -35,10 +36,25 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   /// @param pretty whether JSON is indented
   /// @param filtered whether anything was left out that the caller may not read
   public ReadResult(T value, ResponseFormat<T> format, boolean pretty, boolean filtered) {
+    this(value, format, pretty, filtered, false);
+  }
+
+  private ReadResult(
+      T value, ResponseFormat<T> format, boolean pretty, boolean filtered, boolean belowThreshold) {
     this.value = value;
     this.format = format;
     this.pretty = pretty;
     this.filtered = filtered;
+    this.belowThreshold = belowThreshold;
+  }
+
+  /// The same result, from a lookup that has ignored failing checks.
+  ReadResult<T> asBelowThreshold() {
+    return new ReadResult<>(value, format, pretty, filtered, true);
+  }
+
+  boolean isBelowThreshold() {
+    return belowThreshold;
   }
 
   /// Whether anything was removed that the caller may not read.

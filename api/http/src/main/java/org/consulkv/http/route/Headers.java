@@ -20,6 +20,9 @@ public final class Headers {
   /// Set if the caller sent a token and entries that it may not read were removed from the result.
   public static final HeaderName FILTERED = HeaderName.of("X-Consul-Results-Filtered-By-Acls");
 
+  /// Set if a lookup has ignored failing checks, because too few instances or keys pass.
+  public static final HeaderName BELOW_THRESHOLD = HeaderName.of("X-Consul-Below-Threshold");
+
   public static final HeaderName FENCE = HeaderName.of("X-Consul-Fence");
   public static final HeaderName IGNORED_PARAMETERS = HeaderName.of("X-Consul-Ignored-Parameters");
   public static final HeaderName RETRY_AFTER = HeaderName.of("Retry-After");

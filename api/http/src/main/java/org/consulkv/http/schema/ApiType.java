@@ -119,6 +119,7 @@ public enum ApiType implements Schema {
   SESSION,
   STREAM_EVENT,
   TEMPLATED_POLICY,
+  THRESHOLD_REPORT,
   TOKEN,
   TOKEN_LIMIT,
   TOKEN_RATE,

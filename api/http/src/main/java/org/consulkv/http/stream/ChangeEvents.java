@@ -20,6 +20,9 @@ record ChangeEvents(ChangeSequence set, EventFormat format) implements Json.Cont
       writeReset(json);
       return;
     }
+    if (set.threshold().isPresent()) {
+      writeThreshold(json, set.changes().get().isEmpty() ? set.end().text() : INCOMPLETE);
+    }
     for (KvChange change : set.changes().get()) {
       format.write(
           json,
@@ -43,7 +46,16 @@ record ChangeEvents(ChangeSequence set, EventFormat format) implements Json.Cont
             KvJson.fields(fields, entry);
           });
     }
+    if (set.threshold().isPresent()) {
+      writeThreshold(json, INCOMPLETE);
+    }
     format.write(json, "sync", end.text(), index);
+  }
+
+  private void writeThreshold(JsonGenerator json, String id) throws IOException {
+    boolean below = set.threshold().orElseThrow();
+    format.write(
+        json, "threshold", id, fields -> fields.writeBooleanField("BelowThreshold", below));
   }
 
   private static void writeFields(JsonGenerator json, KvChange change) throws IOException {

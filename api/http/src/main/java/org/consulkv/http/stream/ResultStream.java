@@ -121,7 +121,7 @@ final class ResultStream extends EventStream {
   private void deliverWhole(Response reply, String id) {
     byte[] body = reply.status() == 200 ? reply.takeBody() : NULL;
     reply.release();
-    String current = digestOf(body);
+    String current = withVerdict(digestOf(body), isBelowThreshold(reply));
     if (digest == null ? id.equals(position) : current.equals(digest)) {
       output().write(format.heartbeat(eventId(id, current)));
     } else {
@@ -131,6 +131,7 @@ final class ResultStream extends EventStream {
   }
 
   private void deliverLong(Response reply, String id) {
+    boolean belowThreshold = isBelowThreshold(reply);
     MessageDigest hash = Sha256.newDigest();
     transfer(
         reply,
@@ -139,18 +140,19 @@ final class ResultStream extends EventStream {
           reply.writeBodyTo(new DigestOutputStream(out, hash));
           out.write(suffix());
         },
-        () -> advance(id, shortened(hash.digest())));
+        () -> advance(id, withVerdict(shortened(hash.digest()), belowThreshold)));
   }
 
   /// A result with the known index differs if the caller's permissions have changed. A long one
   /// cannot be kept in memory, so it is then read a second time.
   private void compareLong(Response reply) {
+    boolean belowThreshold = isBelowThreshold(reply);
     MessageDigest hash = Sha256.newDigest();
     transfer(
         reply,
         _ -> reply.writeBodyTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash)),
         () -> {
-          String current = shortened(hash.digest());
+          String current = withVerdict(shortened(hash.digest()), belowThreshold);
           if (digest == null || current.equals(digest)) {
             output().write(format.heartbeat(eventId(position, current)));
             advance(position, current);
@@ -183,7 +185,21 @@ final class ResultStream extends EventStream {
     if (!reply.headerValue(Headers.FILTERED).isEmpty()) {
       event.append(",\"Filtered\":true");
     }
+    if (isBelowThreshold(reply)) {
+      event.append(",\"BelowThreshold\":true");
+    }
     return event.append(",\"Result\":").toString().getBytes(UTF_8);
+  }
+
+  private static boolean isBelowThreshold(Response reply) {
+    return !reply.headerValue(Headers.BELOW_THRESHOLD).isEmpty();
+  }
+
+  /// The digest of a result. It includes the verdict, which can change while the body does not.
+  private static String withVerdict(String bodyDigest, boolean belowThreshold) {
+    return belowThreshold
+        ? HexFormat.of().toHexDigits(~HexFormat.fromHexDigitsToLong(bodyDigest))
+        : bodyDigest;
   }
 
   private byte[] suffix() {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.ImmutableCopies;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +98,12 @@ public record Check(
     serviceTags = ImmutableCopies.copy(serviceTags);
     // Most checks share this instance.
     definition = Objects.equals(definition, Definition.NONE) ? Definition.NONE : definition;
+  }
+
+  /// Whether a check with this id puts a node or a service in maintenance mode.
+  public static boolean isMaintenance(String id) {
+    String folded = FoldedName.fold(id);
+    return folded.equals(NODE_MAINTENANCE) || folded.startsWith(SERVICE_MAINTENANCE);
   }
 
   /// A check of a node with only a name and a status.

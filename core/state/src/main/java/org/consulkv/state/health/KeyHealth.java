@@ -49,6 +49,15 @@ public record KeyHealth(
     return status.equals(Check.PASSING);
   }
 
+  /// Whether the node or the service of one of its checks is in maintenance mode.
+  public boolean isInMaintenance() {
+    return checks.stream()
+        .anyMatch(check ->
+            !check.missing()
+                && !check.status().equals(Check.PASSING)
+                && Check.isMaintenance(check.id()));
+  }
+
   /// @param boundMillis when the binding was written
   static KeyHealth of(List<CheckState> checks, long boundMillis, Duration deleteAfter) {
     for (String status : List.of(Check.CRITICAL, Check.WARNING)) {

@@ -13,6 +13,7 @@ import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
+import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.WanAddresses;
@@ -40,7 +41,7 @@ final class ServiceWatch {
       new HealthReads.Instances(
           SERVICE,
           HealthReads.Target.DIRECT,
-          true,
+          HealthFilter.PASSING,
           List.of(),
           new ListOptions<>(Map.of(), Filter.parse("", CatalogSelectors.HEALTH), ""),
           new WanAddresses(Machine.DATACENTER, Machine.DATACENTER));

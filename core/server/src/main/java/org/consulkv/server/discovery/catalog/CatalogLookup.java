@@ -32,7 +32,11 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
   public Indexed<T> evaluate(ReadContext context) {
     var reader =
         new CatalogReader(
-            context.snapshot(), context.watches(), context.authorizer(), context.store().digests());
+            context.snapshot(),
+            context.watches(),
+            context.authorizer(),
+            context.store().digests(),
+            context.thresholds());
     T found = lookup.apply(reader);
     return new Indexed<>(reader.index(), found);
   }

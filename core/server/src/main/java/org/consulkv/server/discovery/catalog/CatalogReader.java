@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogDigests;
@@ -29,14 +30,21 @@ public final class CatalogReader {
   private final Snapshot snapshot;
   private final WatchSet watches;
   private final Authorizer caller;
+  private final HealthThresholds thresholds;
   private final CatalogDigests digests;
   private boolean metAlias;
   private long index = 1;
   private long rows;
 
-  CatalogReader(Snapshot snapshot, WatchSet watches, Authorizer caller, CatalogDigests digests) {
+  CatalogReader(
+      Snapshot snapshot,
+      WatchSet watches,
+      Authorizer caller,
+      CatalogDigests digests,
+      HealthThresholds thresholds) {
     this.digests = digests;
     this.caller = caller;
+    this.thresholds = thresholds;
     this.snapshot = snapshot;
     this.watches = watches;
   }
@@ -113,31 +121,34 @@ public final class CatalogReader {
         .findFirst();
   }
 
-  public List<Health> health(String service) {
-    return readable(CatalogQueries.health(snapshot, watches, service));
+  public InstanceSet health(String service) {
+    return readable(service, CatalogQueries.health(snapshot, watches, service));
   }
 
-  public List<Health> connectHealth(String service) {
-    List<Health> proxies = readable(GatewayQueries.meshHealth(snapshot, watches, service));
-    return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : List.of();
+  public InstanceSet connectHealth(String service) {
+    InstanceSet proxies = readable(service, GatewayQueries.meshHealth(snapshot, watches, service));
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? proxies : InstanceSet.EMPTY;
   }
 
   /// The instances of the ingress gateways in front of a service.
-  public List<Health> ingressHealth(String service) {
+  public InstanceSet ingressHealth(String service) {
     seen(snapshot.lastIndex(ConfigTable.TABLE));
-    List<Health> gateways = readable(GatewayQueries.ingressHealth(snapshot, watches, service));
-    return caller.allows(Resource.SERVICE, Access.READ, service) ? gateways : List.of();
+    InstanceSet gateways =
+        readable(service, GatewayQueries.ingressHealth(snapshot, watches, service));
+    return caller.allows(Resource.SERVICE, Access.READ, service) ? gateways : InstanceSet.EMPTY;
   }
 
-  private List<Health> readable(Indexed<List<Health>> found) {
+  private InstanceSet readable(String service, Indexed<List<Health>> found) {
     seen(found.index());
     count(found.value());
+    InstanceSet all = InstanceSet.of(thresholds, service, found.value());
     if (readsAll(caller)) {
-      return found.value();
+      return all;
     }
-    return found.value().stream()
-        .filter(instance -> CatalogPermissions.mayRead(caller, instance))
-        .toList();
+    return all.with(
+        found.value().stream()
+            .filter(instance -> CatalogPermissions.mayRead(caller, instance))
+            .toList());
   }
 
   static boolean readsAll(Authorizer caller) {

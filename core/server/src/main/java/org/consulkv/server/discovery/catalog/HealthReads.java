@@ -93,7 +93,7 @@ public final class HealthReads {
   public record Instances(
       String service,
       Target target,
-      boolean passingOnly,
+      HealthFilter health,
       List<String> tags,
       ListOptions<Health> options,
       WanAddresses addresses)
@@ -108,13 +108,25 @@ public final class HealthReads {
             case CONNECT -> GatewayQueries.meshHealth(snapshot, watches, service);
             case INGRESS -> GatewayQueries.ingressHealth(snapshot, watches, service);
           };
+      InstanceSet all = InstanceSet.of(context.thresholds(), service, found.value());
+      if (all.belowThreshold()
+          && health != HealthFilter.ANY
+          && context.authorizer().allows(Resource.SERVICE, Access.READ, service)) {
+        context.reportBelowThreshold();
+      }
       List<Health> tagged = CatalogReads.tagged(snapshot, found.value(), Health::service, tags);
       List<Health> selected = options.of(snapshot, tagged, Health::node);
-      if (passingOnly) {
-        selected =
-            options.isInNaturalOrder() ? passingAsConsul(selected) : passingInOrder(selected);
+      return new Indexed<>(
+          found.index(), addresses.health(admitted(selected, all.belowThreshold())));
+    }
+
+    private List<Health> admitted(List<Health> instances, boolean belowThreshold) {
+      if (health == HealthFilter.ANY) {
+        return instances;
       }
-      return new Indexed<>(found.index(), addresses.health(selected));
+      return health == HealthFilter.PASSING && options.isInNaturalOrder()
+          ? passingAsConsul(instances, belowThreshold)
+          : new InstanceSet(instances, belowThreshold).admittedBy(health).instances();
     }
 
     /// Without it, a missing permission would look to a proxy like a service without instances.
@@ -137,16 +149,12 @@ public final class HealthReads {
           : null;
     }
 
-    private static List<Health> passingInOrder(List<Health> instances) {
-      return instances.stream().filter(Instances::passes).toList();
-    }
-
     /// Removes instances that do not pass. As in Consul, the last instance takes the place of a
     /// removed one, so that clients that use the first instance get the same one.
-    private static List<Health> passingAsConsul(List<Health> instances) {
+    private static List<Health> passingAsConsul(List<Health> instances, boolean belowThreshold) {
       List<Health> selected = new ArrayList<>(instances);
       for (int i = 0; i < selected.size(); ) {
-        if (passes(selected.get(i))) {
+        if (HealthFilter.PASSING.admits(selected.get(i), belowThreshold)) {
           i++;
           continue;
         }
@@ -156,10 +164,6 @@ public final class HealthReads {
         }
       }
       return selected;
-    }
-
-    private static boolean passes(Health health) {
-      return health.checks().stream().allMatch(check -> check.status().equals(Check.PASSING));
     }
   }
 }

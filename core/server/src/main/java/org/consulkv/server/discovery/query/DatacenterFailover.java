@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Executes a prepared query in other datacenters, one after the other, until one has matching
-/// instances. A datacenter that does not answer counts as one without instances.
+/// instances. A datacenter that does not answer counts as one without instances. One that is below
+/// its health threshold is the last resort.
 ///
 /// Threading: one step at a time, on any thread.
 final class DatacenterFailover {
@@ -42,7 +43,7 @@ final class DatacenterFailover {
     return failover.nearestN() > 0 || !named(failover).isEmpty();
   }
 
-  /// @param here the result in this datacenter, which has no instances
+  /// @param here the result in this datacenter, which is not healthy
   static CompletableFuture<QueryResult> from(
       QueryResult here, RemoteDatacenters others, ExecuteOptions options) {
     DatacenterFailover failing = new DatacenterFailover(others, here, options);
@@ -87,9 +88,13 @@ final class DatacenterFailover {
     return named;
   }
 
+  private QueryResult kept() {
+    return new QueryResult(query, best.nodes(), best.datacenter(), tried, best.belowThreshold());
+  }
+
   private void next() {
     String datacenter = left.poll();
-    if (datacenter == null || !best.nodes().isEmpty()) {
+    if (datacenter == null || best.isHealthy()) {
       result.complete(best);
       return;
     }
@@ -98,13 +103,16 @@ final class DatacenterFailover {
         AsyncErrors.attempt(() -> others.execute(datacenter, query, options)),
         (found, failure) -> {
           if (failure == null) {
-            best = new QueryResult(query, found, datacenter, tried);
+            var there =
+                new QueryResult(
+                    query, found.instances(), datacenter, tried, found.belowThreshold());
+            best = there.isHealthy() || best.nodes().isEmpty() ? there : kept();
           } else {
             LOG.atWarn()
                 .addKeyValue("datacenter", datacenter)
                 .addKeyValue("error", failure.getMessage())
                 .log("failed to execute prepared query in remote datacenter");
-            best = new QueryResult(query, best.nodes(), best.datacenter(), tried);
+            best = kept();
           }
           next();
         });

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.query;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.query.PreparedQuery.ServiceQuery;
@@ -14,8 +15,8 @@ final class InstanceMatcher {
 
   private InstanceMatcher() {}
 
-  static boolean wants(ServiceQuery target, Health instance) {
-    return isHealthy(target, instance)
+  static boolean wants(ServiceQuery target, Health instance, boolean belowThreshold) {
+    return isHealthy(target, instance, belowThreshold)
         && hasAll(instance.node().meta(), target.nodeMeta())
         && hasAll(instance.service().meta(), target.serviceMeta())
         && isTagged(instance, target.tags());
@@ -32,13 +33,10 @@ final class InstanceMatcher {
     return list == null ? 0 : list.size();
   }
 
-  private static boolean isHealthy(ServiceQuery target, Health instance) {
+  private static boolean isHealthy(ServiceQuery target, Health instance, boolean belowThreshold) {
     List<String> ignored = target.ignoreCheckIds() == null ? List.of() : target.ignoreCheckIds();
     for (Check check : instance.checks()) {
-      boolean fails =
-          target.onlyPassing()
-              ? !check.status().equals(Check.PASSING)
-              : check.status().equals(Check.CRITICAL);
+      boolean fails = HealthFilter.of(target.onlyPassing()).excludes(check, belowThreshold);
       if (fails && ignored.stream().noneMatch(id -> FoldedName.same(id, check.id()))) {
         return false;
       }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.discovery.catalog.CatalogPermissions;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.QueryLength;
 import org.consulkv.server.engine.error.ApiException;
@@ -16,6 +17,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -38,6 +40,7 @@ public final class PreparedQueries {
   private final RandomSource randomSource;
   private final AclResolver acl;
   private final QueryEvaluator evaluator;
+  private final HealthThresholds thresholds;
   private final String datacenter;
   private volatile RemoteDatacenters others = RemoteDatacenters.NONE;
 
@@ -46,7 +49,9 @@ public final class PreparedQueries {
       RandomSource randomSource,
       AclResolver acl,
       QueryEvaluator evaluator,
+      HealthThresholds thresholds,
       String datacenter) {
+    this.thresholds = thresholds;
     this.evaluator = evaluator;
 
     this.snapshots = snapshots;
@@ -145,7 +150,7 @@ public final class PreparedQueries {
   private CompletableFuture<Optional<QueryResult>> withFailover(
       Optional<QueryResult> here, ExecuteOptions options) {
     if (here.isEmpty()
-        || !here.get().nodes().isEmpty()
+        || here.get().isHealthy()
         || !DatacenterFailover.isWanted(here.get().query())) {
       return CompletableFuture.completedFuture(here);
     }
@@ -184,11 +189,12 @@ public final class PreparedQueries {
             : CatalogQueries.health(snapshot, WatchSet.NONE, service);
     // Proxies reveal where their destination runs, so listing them needs service:read for it.
     boolean mayList = !connect || caller.allows(Resource.SERVICE, Access.READ, service);
+    boolean belowThreshold = InstanceSet.of(thresholds, service, found.value()).belowThreshold();
     for (Health instance : found.value()) {
       snapshot.visit(InstanceMatcher.cost(query.service(), instance));
       if (mayList
           && CatalogPermissions.mayRead(caller, instance)
-          && InstanceMatcher.wants(query.service(), instance)) {
+          && InstanceMatcher.wants(query.service(), instance, belowThreshold)) {
         wanted.add(instance);
       }
     }
@@ -199,7 +205,8 @@ public final class PreparedQueries {
         query,
         limit > 0 && limit < nodes.size() ? List.copyOf(nodes.subList(0, limit)) : nodes,
         datacenter,
-        0);
+        0,
+        belowThreshold);
   }
 
   /// Sorts by distance if a node is given. Instances at the same distance stay in random order.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.server.discovery.catalog.CatalogReader;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -20,7 +21,6 @@ import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
@@ -184,22 +184,22 @@ public final class QueryOperations {
   ///
   /// @param query with its placeholders replaced
   public record ExecuteRemote(PreparedQueries queries, PreparedQuery query, ExecuteOptions options)
-      implements Read<List<Health>> {
+      implements Read<InstanceSet> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
     }
 
     @Override
-    public ResultFilter<List<Health>> filter() {
+    public ResultFilter<InstanceSet> filter() {
       return ResultFilter.whileReading(_ -> false);
     }
 
     @Override
-    public Indexed<List<Health>> evaluate(ReadContext context) {
+    public Indexed<InstanceSet> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
-      return new Indexed<>(
-          state.index(), queries.execute(state, query, options, context.authorizer()).nodes());
+      QueryResult found = queries.execute(state, query, options, context.authorizer());
+      return new Indexed<>(state.index(), new InstanceSet(found.nodes(), found.belowThreshold()));
     }
   }
 

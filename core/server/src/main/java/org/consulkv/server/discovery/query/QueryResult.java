@@ -10,9 +10,20 @@ import org.consulkv.state.query.PreparedQuery;
 /// @param nodes the instances, best first
 /// @param datacenter the datacenter of the instances
 /// @param failovers number of other datacenters that were asked
+/// @param belowThreshold whether there are instances, and failing checks did not exclude any
 public record QueryResult(
-    PreparedQuery query, List<Health> nodes, String datacenter, int failovers) {
+    PreparedQuery query,
+    List<Health> nodes,
+    String datacenter,
+    int failovers,
+    boolean belowThreshold) {
   public QueryResult {
     nodes = List.copyOf(nodes);
+    belowThreshold = belowThreshold && !nodes.isEmpty();
+  }
+
+  /// Whether no other datacenter needs to be asked.
+  boolean isHealthy() {
+    return !nodes.isEmpty() && !belowThreshold;
   }
 }

@@ -2,7 +2,7 @@ package org.consulkv.server.discovery.query;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.state.query.PreparedQuery;
 
 /// Executes prepared queries in other datacenters.
@@ -15,7 +15,7 @@ public interface RemoteDatacenters {
   /// Executes a query in a datacenter. Fails if no server there answers.
   ///
   /// @param query the query, with its placeholders replaced
-  CompletableFuture<List<Health>> execute(
+  CompletableFuture<InstanceSet> execute(
       String datacenter, PreparedQuery query, ExecuteOptions options);
 
   RemoteDatacenters NONE =
@@ -26,9 +26,9 @@ public interface RemoteDatacenters {
         }
 
         @Override
-        public CompletableFuture<List<Health>> execute(
+        public CompletableFuture<InstanceSet> execute(
             String datacenter, PreparedQuery query, ExecuteOptions options) {
-          return CompletableFuture.completedFuture(List.of());
+          return CompletableFuture.completedFuture(InstanceSet.EMPTY);
         }
       };
 }

@@ -11,6 +11,7 @@ import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.store.Store;
 
 /// The parts of a server that every operation may use, through its [Context] or [ReadContext]. An
@@ -25,6 +26,7 @@ public final class Engine {
   final ReadBarrier reads;
   final ProbePermissions probePermissions;
   final AclSettings aclSettings;
+  final HealthThresholds thresholds;
   final Supplier<String> cluster;
   final Clock clock;
   final RandomSource random;
@@ -38,6 +40,7 @@ public final class Engine {
       ReadBarrier reads,
       ProbePermissions probePermissions,
       AclSettings aclSettings,
+      HealthThresholds thresholds,
       Supplier<String> cluster,
       Clock clock,
       RandomSource random,
@@ -50,6 +53,7 @@ public final class Engine {
     this.reads = reads;
     this.probePermissions = probePermissions;
     this.aclSettings = aclSettings;
+    this.thresholds = thresholds;
     this.cluster = cluster;
     this.clock = clock;
     this.random = random;

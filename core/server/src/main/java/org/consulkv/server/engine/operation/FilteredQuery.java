@@ -24,7 +24,9 @@ record FilteredQuery<T, R>(
     Indexed<T> found = read.evaluate(context);
     T kept = restriction == null ? found.value() : filter.keep().apply(rules, found.value());
     boolean filtered = context.hasHidden() || (kept != found.value() && encoder.reportsRemoval());
-    return new Indexed<>(found.index(), encoder.encode(kept, filtered));
+    R response = encoder.encode(kept, filtered);
+    return new Indexed<>(
+        found.index(), context.isBelowThreshold() ? encoder.belowThreshold(response) : response);
   }
 
   @Override

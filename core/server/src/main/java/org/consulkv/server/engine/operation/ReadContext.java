@@ -4,6 +4,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
@@ -18,6 +19,7 @@ public final class ReadContext {
   private final @Nullable Authorizer authorizer;
   private final Engine engine;
   private boolean hidden;
+  private boolean belowThreshold;
 
   ReadContext(Snapshot snapshot, WatchSet watches, @Nullable Authorizer authorizer, Engine engine) {
     this.snapshot = snapshot;
@@ -56,6 +58,20 @@ public final class ReadContext {
 
   boolean hasHidden() {
     return hidden;
+  }
+
+  public HealthThresholds thresholds() {
+    return engine.thresholds;
+  }
+
+  /// Reports that the result was not filtered by health, because of one of the [#thresholds].
+  public void reportBelowThreshold() {
+    belowThreshold = true;
+  }
+
+  /// Whether [#reportBelowThreshold] was called.
+  public boolean isBelowThreshold() {
+    return belowThreshold;
   }
 
   /// The timeline of the [#snapshot].

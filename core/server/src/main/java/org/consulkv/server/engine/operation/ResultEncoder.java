@@ -21,6 +21,12 @@ public interface ResultEncoder<T, R> {
   /// @param filtered whether something was left out that the caller may not read
   R encode(T value, boolean filtered);
 
+  /// Adds to a response that its read has [ignored failing
+  /// checks][ReadContext#reportBelowThreshold], if the protocol can say so.
+  default R belowThreshold(R response) {
+    return response;
+  }
+
   /// Whether `filtered` reports what a filter removed after the evaluation. That must not happen if
   /// the caller selects by content: it would learn whether hidden data matches.
   default boolean reportsRemoval() {

@@ -33,7 +33,8 @@ public record ServerConfig(
     Duration tombstoneGranularity,
     Duration holdTimeout,
     ServerLimits limits,
-    AclSettings acl) {
+    AclSettings acl,
+    HealthThresholds thresholds) {
 
   public ServerConfig {
     requireNonNull(nodeName);
@@ -64,7 +65,8 @@ public record ServerConfig(
         Duration.ofSeconds(30),
         Duration.ofSeconds(7),
         ServerLimits.DEFAULT,
-        acl);
+        acl,
+        HealthThresholds.NONE);
   }
 
   public ClusterMember asMember() {

@@ -13,6 +13,12 @@ public interface ChangeSequence {
   /// The entries of the state.
   Iterable<KvEntry> entries();
 
+  /// Whether the keys now include failing ones because of a health threshold; empty if the client
+  /// knows that. After a reset, a client assumes that they do not.
+  default Optional<Boolean> threshold() {
+    return Optional.empty();
+  }
+
   /// The position after the changes.
   ChangeId end();
 

@@ -150,7 +150,7 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
         Key folder = options.folderOf(entry.key());
         if (folder != null && !options.keysOnly() && !folder.equals(entry.key())) {
           skip(folder);
-        } else if ((!options.passing() || health.isPassing(entry.key()))
+        } else if ((!options.passing() || health.isAdmitted(entry.key()))
             && filter.test(new FilteredEntry(entry, health))) {
           skip(folder);
           return entry;

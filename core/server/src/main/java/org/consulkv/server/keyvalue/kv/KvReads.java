@@ -58,7 +58,7 @@ public final class KvReads {
     public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
       VisibleHealth health = VisibleHealth.ofOneKey(context);
       return health.indexed(
-          new Get(key).evaluate(context).map(entry -> entry.filter(_ -> health.isPassing(key))));
+          new Get(key).evaluate(context).map(entry -> entry.filter(_ -> health.isAdmitted(key))));
     }
   }
 

@@ -34,7 +34,12 @@ public record PassingChanges(Key prefix, String known, PassingSets sets)
   ///
   /// @param group null if the keys of the stream are not known
   /// @param entries all passing entries if there is no group; otherwise none
-  public record Difference(@Nullable List<KvChange> group, List<KvEntry> entries, ChangeId end)
+  /// @param threshold whether the stream now has failing keys; empty if the client knows that
+  public record Difference(
+      @Nullable List<KvChange> group,
+      List<KvEntry> entries,
+      ChangeId end,
+      Optional<Boolean> threshold)
       implements ChangeSequence {
     @Override
     public Optional<List<KvChange>> changes() {
@@ -48,7 +53,7 @@ public record PassingChanges(Key prefix, String known, PassingSets sets)
     }
 
     public boolean isEmpty() {
-      return group != null && group.isEmpty();
+      return group != null && group.isEmpty() && threshold.isEmpty();
     }
 
     /// The approximate length of the events.
@@ -76,16 +81,20 @@ public record PassingChanges(Key prefix, String known, PassingSets sets)
     ChangeView view = ChangeView.of(prefix, context.authorizer(), timeline);
     List<KvEntry> passing = passing(context);
     // Before the new set is added, which may displace the known one.
-    Optional<List<KvChange>> changes = sets.changes(view, known, passing, snapshot.index());
-    var end = new ChangeId(snapshot.index(), ChangeId.WHOLE_GROUP, sets.add(view, passing));
+    Optional<PassingSets.Versions> old = sets.find(view, known);
+    Optional<List<KvChange>> changes = old.map(set -> set.changesTo(passing, snapshot.index()));
+    boolean below = context.isBelowThreshold();
+    boolean wasBelow = old.filter(set -> set.belowThreshold).isPresent();
+    Optional<Boolean> threshold = below == wasBelow ? Optional.empty() : Optional.of(below);
+    var end = new ChangeId(snapshot.index(), ChangeId.WHOLE_GROUP, sets.add(view, passing, below));
     if (end.scope().equals(known)) {
-      return new Indexed<>(UNCHANGED, new Difference(List.of(), List.of(), end));
+      return new Indexed<>(UNCHANGED, new Difference(List.of(), List.of(), end, Optional.empty()));
     }
     return new Indexed<>(
         UNCHANGED + 1,
         changes
-            .map(group -> new Difference(group, List.of(), end))
-            .orElseGet(() -> new Difference(null, passing, end)));
+            .map(group -> new Difference(group, List.of(), end, threshold))
+            .orElseGet(() -> new Difference(null, passing, end, threshold)));
   }
 
   private List<KvEntry> passing(ReadContext context) {
@@ -95,7 +104,7 @@ public record PassingChanges(Key prefix, String known, PassingSets sets)
         context.snapshot().prefix(KvTable.ID, prefix.encoded(), context.watches());
     List<KvEntry> passing = new ArrayList<>();
     for (KvEntry it = caller.nextReadable(scan); it != null; it = caller.nextReadable(scan)) {
-      if (health.isPassing(it.key())) {
+      if (health.isAdmitted(it.key())) {
         passing.add(it);
       }
     }

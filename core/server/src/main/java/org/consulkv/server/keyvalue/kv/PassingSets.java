@@ -37,10 +37,10 @@ public final class PassingSets {
   }
 
   /// Keeps a set, if it fits, and returns its digest, which is the same on all servers.
-  String add(ChangeView view, List<KvEntry> entries) {
-    Id id = new Id(view.prefix(), view.scope(), digest(view, entries));
+  String add(ChangeView view, List<KvEntry> entries, boolean belowThreshold) {
+    Id id = new Id(view.prefix(), view.scope(), digest(view, entries, belowThreshold));
     if (sets.get(id) == null) {
-      var set = new Versions(view.prefix(), entries);
+      var set = new Versions(view.prefix(), entries, belowThreshold);
       if (sets.fits(set.bytes)) {
         sets.put(id, set, set.bytes);
       }
@@ -48,14 +48,11 @@ public final class PassingSets {
     return id.digest();
   }
 
-  /// The changes from a set to these entries, as one group; empty if the set is not known.
-  Optional<List<KvChange>> changes(
-      ChangeView view, String digest, List<KvEntry> entries, long index) {
-    return Optional.ofNullable(sets.get(new Id(view.prefix(), view.scope(), digest)))
-        .map(old -> old.changesTo(entries, index));
+  Optional<Versions> find(ChangeView view, String digest) {
+    return Optional.ofNullable(sets.get(new Id(view.prefix(), view.scope(), digest)));
   }
 
-  private static String digest(ChangeView view, List<KvEntry> entries) {
+  private static String digest(ChangeView view, List<KvEntry> entries, boolean belowThreshold) {
     MessageDigest hash = Sha256.newDigest();
     hash.update(view.scope().getBytes(UTF_8));
     ByteBuffer numbers = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
@@ -64,22 +61,28 @@ public final class PassingSets {
       hash.update(numbers.clear().putLong(entry.modifyIndex()).putInt(key.length).flip());
       hash.update(key);
     }
+    if (belowThreshold) {
+      hash.update((byte) 1);
+    }
     return HexFormat.of().formatHex(hash.digest(), 0, Long.BYTES);
   }
 
   /// Keys in order, each with its ModifyIndex.
-  private static final class Versions {
+  static final class Versions {
+    final boolean belowThreshold;
     private final List<Key> keys;
     private final long[] indexes;
     private final long bytes;
 
-    Versions(Key prefix, List<KvEntry> entries) {
+    private Versions(Key prefix, List<KvEntry> entries, boolean belowThreshold) {
+      this.belowThreshold = belowThreshold;
       keys = entries.stream().map(KvEntry::key).toList();
       indexes = entries.stream().mapToLong(KvEntry::modifyIndex).toArray();
       long names = keys.stream().mapToLong(key -> KEY_BYTES + key.encoded().length()).sum();
       bytes = SET_BYTES + prefix.encoded().length() + names;
     }
 
+    /// The changes from this set to these entries, as one group.
     List<KvChange> changesTo(List<KvEntry> entries, long index) {
       List<KvChange> changes = new ArrayList<>();
       int old = 0;

@@ -1,11 +1,15 @@
 package org.consulkv.server.keyvalue.kv;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.health.HealthQuery;
 import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.health.KeyHealth;
 import org.consulkv.state.kv.Key;
+import org.jspecify.annotations.Nullable;
 
 /// The health of keys during one evaluation of a read, as far as its caller may see it. Reads get
 /// reports only from here, so that none is unrestricted.
@@ -14,6 +18,9 @@ import org.consulkv.state.kv.Key;
 final class VisibleHealth {
   private final ReadContext context;
   private final HealthQuery query;
+
+  /// Whether a prefix is below its threshold; null until a failing key needs that.
+  private @Nullable Map<Key, Boolean> verdicts;
 
   private VisibleHealth(ReadContext context, HealthQuery query) {
     this.context = context;
@@ -39,6 +46,32 @@ final class VisibleHealth {
 
   boolean isPassing(Key key) {
     return query.health(key).isPassing();
+  }
+
+  /// Whether `?passing` returns the key, which the caller must be allowed to read. The threshold
+  /// matters only for a failing key, so others neither pay for it nor watch its prefix.
+  boolean isAdmitted(Key key) {
+    KeyHealth health = query.health(key);
+    if (health.isPassing()) {
+      return true;
+    }
+    Optional<Key> prefix = context.thresholds().prefixOf(key);
+    if (prefix.isEmpty() || health.isInMaintenance() || !isBelowThreshold(prefix.get())) {
+      return false;
+    }
+    context.reportBelowThreshold();
+    return true;
+  }
+
+  private boolean isBelowThreshold(Key prefix) {
+    if (verdicts == null) {
+      verdicts = new HashMap<>();
+    }
+    return verdicts.computeIfAbsent(
+        prefix,
+        _ ->
+            KeyShares.of(context.snapshot(), context.watches(), context.thresholds(), prefix)
+                .isBelowThreshold());
   }
 
   /// Empty for a key without checks.

@@ -67,14 +67,14 @@ class CatalogReadsTest {
         new HealthReads.Instances(
             "web",
             HealthReads.Target.DIRECT,
-            true,
+            HealthFilter.PASSING,
             List.of(),
             all(CatalogSelectors.HEALTH),
             AS_THEY_ARE),
         new HealthReads.Instances(
             "db",
             HealthReads.Target.DIRECT,
-            false,
+            HealthFilter.ANY,
             List.of("a"),
             all(CatalogSelectors.HEALTH),
             AS_THEY_ARE),
