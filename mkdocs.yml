@@ -82,6 +82,7 @@ nav:
       - Operations in detail: reference/operations.md
       - Options of checks in detail: reference/check-options.md
       - Status of checks in detail: reference/check-status.md
+      - Automatic removal in detail: reference/removal.md
       - Findings of the doctor: reference/doctor.md
       - Locks in detail: reference/locks.md
       - Java in detail: reference/jvm.md

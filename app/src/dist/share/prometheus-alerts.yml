@@ -108,6 +108,13 @@ groups:
           summary: A server of Consul runs beside the servers that have replaced it.
           guide: docs/guides/monitoring.md#consuloldserverruns
 
+      - alert: ConsulRemovalBrakeHolds
+        expr: max by (job, kind) (consul_removal_brake_holds) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: So much fails at once that the leader holds back its automatic removal.
+          guide: docs/guides/monitoring.md#consulremovalbrakeholds
+
       - alert: ConsulMemoryNearlyFull
         expr: consul_state_store_bytes / consul_state_store_capacity_bytes > 0.8
         for: 5m

@@ -307,6 +307,20 @@ tests:
               summary: A server runs, but does not make progress.
               guide: docs/guides/monitoring.md#consulserversick
 
+  - name: the removal brake holds a service
+    interval: 1m
+    input_series:
+      - { series: 'consul_removal_brake_holds{job="consul-kv",instance="a",kind="instances"}', values: 0 0 1 }
+    alert_rule_test:
+      - { alertname: ConsulRemovalBrakeHolds, eval_time: 1m, exp_alerts: [] }
+      - alertname: ConsulRemovalBrakeHolds
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv, kind: instances }
+            exp_annotations:
+              summary: So much fails at once that the leader holds back its automatic removal.
+              guide: docs/guides/monitoring.md#consulremovalbrakeholds
+
   - name: damaged-files for a moment, and then lastingly
     interval: 1m
     input_series:

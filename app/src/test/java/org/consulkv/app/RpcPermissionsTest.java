@@ -89,6 +89,9 @@ class RpcPermissionsTest {
           "consul.snapshot",
           "maintenance.server-redeem");
 
+  private static final Set<String> FOR_ANY_TOKEN =
+      Set.of("connect.roots", "cluster.describe", "catalog.held");
+
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
   private static final String REFUSED = "refused: ";
@@ -219,7 +222,7 @@ class RpcPermissionsTest {
     assertThat(methods).containsAll(BETWEEN_SERVERS);
     return methods.stream()
         .filter(method -> !BETWEEN_SERVERS.contains(method))
-        .filter(method -> !method.equals("connect.roots") && !method.equals("cluster.describe"))
+        .filter(method -> !FOR_ANY_TOKEN.contains(method))
         .map(method -> dynamicTest(method, () -> check(method, call(method))));
   }
 
@@ -248,6 +251,14 @@ class RpcPermissionsTest {
     assertThat(answer)
         .contains(ca.activeRoot())
         .doesNotContain(new String(ca.signer().privateKey().shared(), ISO_8859_1));
+  }
+
+  @Test
+  void anAgentMayDeregisterCriticalServicesWhateverItsToken() {
+    secured
+        .unprivileged()
+        .forEach((caller, secret) ->
+            assertThat(send("catalog.held", message(1, "web", 2, secret))).as(caller).isEmpty());
   }
 
   private void check(String method, Call call) {

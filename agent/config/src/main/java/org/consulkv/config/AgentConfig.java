@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.TlsConfig.RpcTlsConfig;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.mesh.configentry.ConfigEntries;
@@ -39,6 +40,7 @@ public record AgentConfig(
     AclConfig acl,
     SecureConfig secure,
     CheckConfig checks,
+    BrakeSettings removalBrake,
     LogConfig log,
     AuditConfig audit,
     ConnectConfig connect,
@@ -87,6 +89,7 @@ public record AgentConfig(
         AclConfig.of(values),
         SecureConfig.of(values),
         CheckConfig.of(values),
+        RemovalBrakeConfig.of(values, role),
         log,
         AuditConfig.of(values),
         ConnectConfig.of(values),

@@ -43,6 +43,7 @@ import org.consulkv.node.sync.CatalogClient;
 import org.consulkv.node.sync.CatalogRpcHandler;
 import org.consulkv.node.sync.RemoteCatalogClient;
 import org.consulkv.node.sync.RemoteCheckSource;
+import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.node.sync.ServerCatalogClient;
 import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
@@ -143,6 +144,8 @@ record ClusterNode(
             server, router, node.rpcMethods().audit(), tokens::agent, fences, keyChecks.writer());
     server.tokens().connect(RemoteTokens.forSickServer(router));
     new CatalogRpcHandler(server, catalog).addTo(node.rpcMethods());
+    RemovalClient.addMethod(node.rpcMethods(), server, router);
+    server.configureRemovalBrake(config.removalBrake());
     keyChecks.addTo(node.rpcMethods());
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
@@ -241,6 +244,7 @@ record ClusterNode(
     return () -> {
       apply.run();
       tokens.reload(newer.acl().tokens());
+      server().ifPresent(it -> it.configureRemovalBrake(newer.removalBrake()));
     };
   }
 

@@ -77,7 +77,9 @@ final class LanMembers implements ClusterMembers {
   private void memberChanged(MemberEvent event) {
     synchronized (reaped) {
       if (event.kind() == MemberEvent.Kind.REAPED) {
-        reaped.put(event.member().name(), member(event.member()).with(Status.REAPED));
+        ClusterMember last = member(event.member());
+        boolean expired = last.status() == Status.FAILED && last.server().isEmpty();
+        reaped.put(last.name(), last.with(expired ? Status.EXPIRED : Status.REAPED));
       } else {
         reaped.remove(event.member().name());
       }

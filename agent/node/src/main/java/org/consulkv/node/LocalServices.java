@@ -29,6 +29,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
 import org.consulkv.node.sync.ProxyDefaultsWatch;
+import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -190,7 +191,17 @@ final class LocalServices implements AutoCloseable {
         deferrals,
         runners,
         registrations,
-        CriticalServiceReaper.start(state, registrations, dependencies.timers(), virtual),
+        CriticalServiceReaper.start(
+            state,
+            registrations,
+            new RemovalClient(
+                config.node().name(),
+                node.catalog(),
+                node.router(),
+                node.server(),
+                node.tokens()::agent),
+            dependencies.timers(),
+            virtual),
         antiEntropy,
         CatalogEntryWatch.start(
             node.catalog(),

@@ -12,6 +12,7 @@ import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.cluster.condition.ThresholdReport;
+import org.consulkv.server.discovery.removal.RemovalBrake;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.security.acl.AclReplicator;
 
@@ -49,6 +50,12 @@ final class ServerHealthGauges {
     metrics.gauge(GaugeMetric.STATE_STORE_BYTES, () -> server.capacity().used());
     metrics.gauge(GaugeMetric.STATE_STORE_CAPACITY_BYTES, () -> server.capacity().known());
     metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.capabilities().sessions().timed());
+    for (RemovalBrake.Kind kind : RemovalBrake.Kind.values()) {
+      metrics.gauge(
+          GaugeMetric.REMOVAL_BRAKE_HOLDS,
+          () -> server.capabilities().removals().holds(kind).size(),
+          kind.word());
+    }
     registerConditions(metrics, server.conditions());
     if (server.config().acl().secondary().isPresent()) {
       registerReplication(

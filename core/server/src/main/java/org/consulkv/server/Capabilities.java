@@ -6,6 +6,7 @@ import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
 import org.consulkv.server.discovery.query.PreparedQueries;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.kv.LockDelays;
 import org.consulkv.server.keyvalue.kv.SyncProposer;
@@ -22,6 +23,7 @@ public record Capabilities(
     LockDelays lockDelays,
     SyncProposer syncs,
     KeyCheckMaintenance keyChecks,
+    Removals removals,
     Sessions sessions,
     Transactions transactions,
     CoordinateBatcher coordinates,

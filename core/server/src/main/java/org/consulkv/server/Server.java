@@ -29,6 +29,8 @@ import org.consulkv.server.discovery.membership.MemberRegistration;
 import org.consulkv.server.discovery.membership.Reconciler;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.RemoteDatacenters;
+import org.consulkv.server.discovery.removal.BrakeSettings;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.capacity.MemoryGuard;
@@ -199,10 +201,12 @@ public final class Server implements AutoCloseable {
             config.tombstoneGranularity(),
             () -> store.snapshot().index(),
             new TombstoneRemoval(writes, store::snapshot, log::leads)::reap);
+    var removals = new Removals(store::snapshot, clock, timers, Thread::startVirtualThread);
     members = new AbsentMembers(context.pool(), store::snapshot, clock, timers);
     var reconciler =
         new Reconciler(
             members,
+            removals,
             writes,
             store::snapshot,
             clock,
@@ -253,12 +257,15 @@ public final class Server implements AutoCloseable {
             autopilot::keepOut);
     var syncs = new SyncProposer(randomSource);
     var keyChecks =
-        new KeyCheckMaintenance(writes, store::snapshot, clock, timers, context.observer());
+        new KeyCheckMaintenance(
+            writes, removals, store::snapshot, clock, timers, context.observer());
     var kv =
         new KvMaintenance(writes, store::snapshot, clock, timers, syncs, config.limits().history());
     serverProbes = new ServerProbes(writes, reads, store::snapshot, timers);
     duties =
         new LeaderDuties(timers)
+            .add("removals", removals::start, removals::stop)
+            .add("logged_clock", () -> {}, stamper::endLeadership)
             .add("state_upgrade", upgrade::start, () -> {})
             .add("acl_maintenance", aclMaintenance::start, aclMaintenance::stop)
             .add("acl_replication", aclReplicator::start, aclReplicator::stop)
@@ -274,6 +281,7 @@ public final class Server implements AutoCloseable {
             lockDelays,
             syncs,
             keyChecks,
+            removals,
             sessions,
             transactions,
             coordinates,
@@ -391,6 +399,10 @@ public final class Server implements AutoCloseable {
 
   public ServerProbes serverProbes() {
     return serverProbes;
+  }
+
+  public void configureRemovalBrake(BrakeSettings settings) {
+    capabilities.removals().configure(settings);
   }
 
   /// Lets prepared queries fail over to other datacenters.

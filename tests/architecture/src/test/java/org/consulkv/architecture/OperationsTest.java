@@ -75,6 +75,8 @@ class OperationsTest {
           "controls its servers for the program that embeds them",
           "node.sync.ServerCatalogClient",
           "lets the gateway route the changes of the server's own agent",
+          "node.sync.RemovalClient",
+          "asks which services the server's own agent must keep",
           "node.ServerNode",
           "creates the configuration entries of its own configuration",
           "node.acl.Authenticator",

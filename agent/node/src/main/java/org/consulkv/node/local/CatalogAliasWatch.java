@@ -9,18 +9,19 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
+import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
-import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.state.Indexed;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches the checks of another node in the catalog with repeated blocking queries.
+/// Watches the checks of another node in the catalog with repeated blocking queries. A target that
+/// the token may not read counts as missing. Other failures say nothing about the target, so the
+/// alias check keeps its status, also through an outage of the servers.
 ///
 /// Threading: answers arrive one at a time, on virtual threads unless the first is immediate.
 public final class CatalogAliasWatch {
@@ -51,21 +52,21 @@ public final class CatalogAliasWatch {
               return new WatchLoop.Next(found.index(), Duration.ZERO);
             });
     task.on(Thread::startVirtualThread)
-        .onFailure((cause, _) -> {
-          warn(node, cause);
-          changed.accept(Optional.empty());
+        .onFailure((cause, failures) -> {
+          if (RpcErrors.isDenial(cause)) {
+            changed.accept(Optional.empty());
+          } else if (failures == 1) {
+            warn(node, cause);
+          }
         })
         .start();
     return task::close;
   }
 
-  /// Only the check reports a denial, and servers that cannot be reached.
   private static void warn(String node, Throwable cause) {
-    if (!(cause instanceof RpcException) && !PermissionDeniedException.isDenial(cause)) {
-      LOG.atWarn()
-          .addKeyValue("node", node)
-          .addKeyValue("error", cause.getMessage())
-          .log("failed to read the checks of an alias check's target, will retry");
-    }
+    LOG.atWarn()
+        .addKeyValue("node", node)
+        .addKeyValue("error", cause.getMessage())
+        .log("failed to read the checks of an alias check's target, will retry");
   }
 }

@@ -1,6 +1,5 @@
 package org.consulkv.node.local;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -309,21 +308,39 @@ public final class LocalState implements CheckListener {
     }
   }
 
-  /// The ids of services with a check that has been critical for too long.
-  public synchronized Set<String> servicesToDeregister() {
-    Set<String> ids = new TreeSet<>(FoldedName.ORDER);
+  /// Whether a critical check will deregister its service unless it recovers.
+  synchronized boolean awaitsDeregistration() {
+    return criticalSinceNanos.keySet().stream().map(checks::get).anyMatch(LocalState::deregisters);
+  }
+
+  private static boolean deregisters(@Nullable LocalCheck check) {
+    return check != null && check.deregisterAfter().isPositive() && !check.serviceId().isEmpty();
+  }
+
+  /// Starts the time of each critical check again, from its next run.
+  synchronized void restartCriticalTimes() {
+    long nowNanos = clock.nanos();
+    criticalSinceNanos.replaceAll((id, sinceNanos) -> {
+      long nextNanos =
+          nowNanos
+              + check(id).map(LocalCheck::definition).map(it -> it.interval().toNanos()).orElse(0L);
+      return nextNanos - sinceNanos > 0 ? nextNanos : sinceNanos; // a grace period may end later
+    });
+  }
+
+  /// The names of the services with a check that has been critical for too long, by their ids.
+  synchronized Map<String, String> servicesToDeregister() {
+    Map<String, String> names = new TreeMap<>(FoldedName.ORDER);
     long nowNanos = clock.nanos();
     criticalSinceNanos.forEach((id, sinceNanos) -> {
       LocalCheck check = checks.get(id);
-      Duration limit = check == null ? Duration.ZERO : check.deregisterAfter();
       if (check != null
-          && limit.isPositive()
-          && !check.serviceId().isEmpty()
-          && nowNanos - sinceNanos > limit.toNanos()) {
-        ids.add(check.serviceId());
+          && deregisters(check)
+          && nowNanos - sinceNanos > check.deregisterAfter().toNanos()) {
+        names.put(check.serviceId(), ownerOf(check));
       }
     });
-    return ids;
+    return names;
   }
 
   /// The changes that would update the catalog, as far as differences are known.

@@ -151,6 +151,12 @@ public enum GaugeMetric implements Metric {
       "Sick or damaged servers with this cause, including this server. Not in Consul.",
       "cause"),
   RAFT_TERM("raft.term", "term", "Current term, which each election raises. Not in Consul."),
+  REMOVAL_BRAKE_HOLDS(
+      "removal_brake.holds",
+      "groups",
+      "Groups of `instances`, `keys` or `nodes` whose removal the leader holds back. Not in"
+          + " Consul.",
+      "kind"),
   RPC_QUERIES_BLOCKING(
       "rpc.queries_blocking", "queries", "Blocking queries that wait on this server."),
   RUNTIME_ALLOC_BYTES("runtime.alloc_bytes", "bytes", "Java heap in use, including garbage."),

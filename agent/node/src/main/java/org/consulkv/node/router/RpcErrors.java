@@ -12,6 +12,8 @@ import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -41,6 +43,24 @@ public final class RpcErrors {
   public static boolean isUnknownToken(Throwable failure) {
     return String.valueOf(AsyncErrors.cause(failure).getMessage())
         .endsWith(UnknownTokenException.PHRASE);
+  }
+
+  /// Whether a request has failed for lack of a permission or of a valid token, here or on a
+  /// server.
+  public static boolean isDenial(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return PermissionDeniedException.isDenial(cause)
+        || isUnknownToken(cause)
+        || String.valueOf(cause.getMessage()).contains(Denial.PHRASE);
+  }
+
+  /// Whether a call has failed because the server runs a release without its method. The format of
+  /// calls has only the text for this reason.
+  public static boolean isUnknownMethod(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return (cause instanceof ApiException ? cause.getCause() : cause) instanceof RpcException call
+        && call.reason() == Reason.UNREACHABLE
+        && String.valueOf(call.getMessage()).contains("unknown method ");
   }
 
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {

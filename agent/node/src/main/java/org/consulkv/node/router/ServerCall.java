@@ -12,6 +12,7 @@ import org.consulkv.node.router.ServerSelector.Choice;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
 
 /// A call to any server of a datacenter. If a server does not answer, the next one is tried at
 /// once. After all have failed, the call waits before it is retried.
@@ -26,6 +27,9 @@ final class ServerCall extends RetryingCall<Bytes> {
   private final String noServersMessage;
   private final boolean remote;
   private final Set<String> tried = new HashSet<>();
+
+  /// The answer of a tried server that does not know the method. The caller may have a fallback.
+  private @Nullable RpcException unknownMethod;
 
   /// @param noServersMessage the error message if there is no server
   ServerCall(Router router, String datacenter, String noServersMessage, RoutedCall routedCall) {
@@ -54,7 +58,9 @@ final class ServerCall extends RetryingCall<Bytes> {
       }
     }
     tried.clear();
-    retryOrFail(noServersMessage, ErrorKind.REFUSED, null);
+    RpcException cause = unknownMethod;
+    unknownMethod = null;
+    retryOrFail(noServersMessage, ErrorKind.REFUSED, cause);
   }
 
   private void send(CompletableFuture<Bytes> call, Choice choice) {
@@ -80,6 +86,9 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   @Override
   void attemptFailed(RpcException failure) {
+    if (RpcErrors.isUnknownMethod(failure)) {
+      unknownMethod = failure;
+    }
     attempt();
   }
 }

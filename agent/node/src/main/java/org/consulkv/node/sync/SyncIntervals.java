@@ -3,6 +3,7 @@ package org.consulkv.node.sync;
 import java.time.Duration;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.server.discovery.removal.OutageGrace;
 
 /// When to sync. As in Consul, a full sync runs once a minute, and less often in large clusters,
 /// which keeps the load of the servers constant.
@@ -18,7 +19,7 @@ public record SyncIntervals(Duration interval, Duration retry, Duration leaderRe
   private static final int SMALL_CLUSTER = 128;
 
   /// Agents that failed together retry at a rate of about 300 per second at most.
-  private static final Duration SPREAD_PER_NODE = Duration.ofMillis(3);
+  private static final Duration SPREAD_PER_NODE = OutageGrace.SPREAD_PER_MEMBER;
 
   /// Returns the time to the next full sync: the interval, plus one interval for each doubling of
   /// the cluster beyond [#SMALL_CLUSTER], plus a random part of up to the same length.

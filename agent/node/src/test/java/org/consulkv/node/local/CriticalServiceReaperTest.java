@@ -7,9 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.checks.CheckStatus;
+import org.consulkv.server.discovery.removal.BrakeSettings;
+import org.consulkv.server.discovery.removal.RemovalBrake;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,5 +86,47 @@ class CriticalServiceReaperTest {
     Files.delete(obstacle);
     saving.time.advance(ofSeconds(31));
     assertThat(saving.state.services()).isEmpty();
+  }
+
+  @Test
+  void deregistersNothingWithoutALeaderAndThenStartsTheTimeAgain() {
+    agent.time.advance(ofSeconds(40));
+    agent.log.lead(false);
+    agent.time.advance(Duration.ofMinutes(10));
+    agent.log.lead(true);
+    agent.time.advance(ofSeconds(60));
+    assertThat(agent.state.services()).hasSize(1);
+
+    agent.time.advance(ofSeconds(61));
+    assertThat(agent.state.services()).isEmpty();
+  }
+
+  @Test
+  void keepsAServiceWhoseCheckRecoversSoonAfterTheOutage() {
+    agent.log.lead(false);
+    agent.time.advance(Duration.ofMinutes(10));
+    agent.log.lead(true);
+    agent.time.advance(ofSeconds(59));
+    agent.result("service:web", CheckStatus.PASSING, "");
+    agent.time.advance(Duration.ofMinutes(10));
+    assertThat(agent.catalogIds()).contains("web");
+  }
+
+  @Test
+  void keepsOnlyTheServicesThatTheLeaderHoldsBack() {
+    for (int i = 0; i < 40; i++) { // more than one call can name
+      agent.service(WEB.replace("web", "other" + i));
+    }
+    agent.removals.configure(new BrakeSettings(50, 3, Duration.ofHours(1)));
+    agent
+        .removals
+        .brake()
+        .update(RemovalBrake.Kind.INSTANCES, List.of(new RemovalBrake.Group("web", 9, 10)));
+    agent.time.advance(Duration.ofMinutes(10));
+    assertThat(agent.state.services()).map(LocalService::id).containsExactly("web");
+
+    agent.removals.configure(BrakeSettings.OFF);
+    agent.time.advance(ofSeconds(30));
+    assertThat(agent.state.services()).isEmpty();
   }
 }

@@ -17,6 +17,8 @@ import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.checks.Probe;
 import org.consulkv.server.discovery.catalog.AliasTarget;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
@@ -156,7 +158,7 @@ class LocalAliasSourceTest {
             index -> {
               if (!failed.getAndSet(true)) {
                 return CompletableFuture.failedFuture(
-                    new IllegalStateException("the query failed"));
+                    new ApiException(ErrorKind.REFUSED, "rpc error: Permission denied"));
               }
               return index == 0
                   ? CompletableFuture.completedFuture(new Indexed<>(1, checks))
@@ -171,6 +173,21 @@ class LocalAliasSourceTest {
 
       agent.time.advance(new SeededRandomSource(1).around(CatalogAliasWatch.RETRY_PAUSE));
       assertThat(next()).isEqualTo(checks);
+    }
+  }
+
+  @Test
+  void reportsNothingWhileNoServerAnswers() {
+    var noServers = new ApiException(ErrorKind.REFUSED, "No known Consul servers");
+    try (var _ =
+        CatalogAliasWatch.start(
+            _ -> CompletableFuture.failedFuture(noServers),
+            (Indexed<Optional<List<Aliased>>> found) -> found,
+            "node2",
+            agent.time,
+            new SeededRandomSource(1),
+            reported::add)) {
+      assertThat(reported).isEmpty(); // the first query fails on this thread
     }
   }
 

@@ -24,6 +24,9 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.LeaderCatalogClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
+import org.consulkv.server.discovery.removal.RemovalOperations;
+import org.consulkv.server.discovery.removal.Removals;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.SyntaxFields;
@@ -48,6 +51,10 @@ public final class SimulatedAgent {
   public final Store store = new Store();
   public final DirectLog<Outcome> log = new DirectLog<>(store);
   public final Server server;
+
+  /// Never started, so that it has no grace period, and a test sets the counts of its brake.
+  final Removals removals = new Removals(store::snapshot, time, time, Runnable::run);
+
   public final LocalState state;
   public final CheckRunners runners;
   public final Registrations registrations;
@@ -108,8 +115,22 @@ public final class SimulatedAgent {
             rounds,
             () -> 1,
             SyncIntervals.DEFAULT);
-    var _ = CriticalServiceReaper.start(state, registrations, time, Runnable::run);
+    var _ = CriticalServiceReaper.start(state, registrations, new OwnLeader(), time, Runnable::run);
     return this;
+  }
+
+  private final class OwnLeader implements CriticalServiceReaper.Leader {
+    @Override
+    public CompletableFuture<?> reach() {
+      return new LeaderCatalogClient(server).view("node1");
+    }
+
+    @Override
+    public CompletableFuture<List<String>> held(List<String> services) {
+      return server
+          .gateway()
+          .execute(Envelope.ofSystem(), new RemovalOperations.HeldServices(removals, services));
+    }
   }
 
   public CompletableFuture<Void> synced() {

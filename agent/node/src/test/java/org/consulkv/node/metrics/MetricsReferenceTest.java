@@ -65,7 +65,7 @@ class MetricsReferenceTest {
                   + " of its time."),
           new Topic(
               "Tasks of the leader",
-              "leader|snapshot_agent",
+              "leader|removal_brake|snapshot_agent",
               "Only servers of secondary datacenters report `leader.replication.*`. The status is 0"
                   + " on followers."),
           new Topic(

@@ -59,6 +59,7 @@ public final class Health extends ClientCommand {
 
         Without SERVICE, each key that has checks counts as the check key:NAME.
         "consul kv health" has the details of keys.
+        Standard error names what the removal brake keeps from being removed.
 
         The exit status is 0 if all checks pass, 2 if the worst is a warning, 3 if one
         is critical, and 1 for an error, such as a service without instances.
@@ -100,7 +101,13 @@ public final class Health extends ClientCommand {
         isJson()
             ? JsonWriter.indented(report.shown(), "    ")
             : Color.report(report.text(), terminal));
+    brakeHolds(report, client, service).forEach(terminal::error);
     return report.worst().exitCode();
+  }
+
+  /// Only something critical can be held back.
+  private static List<String> brakeHolds(HealthReport report, Client client, String service) {
+    return report.worst() == Severity.CRITICAL ? BrakeHolds.read(client, service) : List.of();
   }
 
   /// @param elements checks, or instances with their checks
@@ -164,11 +171,17 @@ public final class Health extends ClientCommand {
   /// Runs until it is interrupted.
   private int follow(Result first, Client client, String service, Terminal terminal) {
     String printed = "";
+    List<String> printedHolds = List.of();
     try {
       for (Result result = first; ; result = next(result, client, service, terminal)) {
         HealthReport report = report(result, service);
         String json = JsonWriter.compact(report.shown());
         String content = result.isEmpty() + json + (isJson() ? "" : report.summary());
+        List<String> holds = brakeHolds(report, client, service);
+        if (!holds.equals(printedHolds)) {
+          holds.forEach(terminal::error);
+          printedHolds = holds;
+        }
         if (content.equals(printed)) {
           continue;
         }

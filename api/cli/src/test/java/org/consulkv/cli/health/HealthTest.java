@@ -153,4 +153,26 @@ class HealthTest {
     assertThat(out.toString(UTF_8).lines()).containsExactly(failing, "[]");
     assertThat(err.toString(UTF_8)).contains("will retry", "No cluster leader");
   }
+
+  @Test
+  void namesWhatTheRemovalBrakeKeepsOfTheService() {
+    String instance = "{\"Checks\":" + list(check("a", "critical", "11:00:00", false)) + "}";
+    agent
+        .on("GET /v1/health/service/web?details=", 200, list(instance))
+        .on(
+            "GET /v1/health/removal-brake",
+            200,
+            """
+            {"Holds":[{"Kind":"instances","Name":"Web","Failing":9,"Total":10},
+             {"Kind":"instances","Name":"db","Failing":3,"Total":3},
+             {"Kind":"instances","Name":"","Recovering":true},
+             {"Kind":"nodes","Name":"","Failing":3,"Total":3}]}
+            """);
+
+    assertThat(run("web")).isEqualTo(3);
+    assertThat(err.toString(UTF_8).lines())
+        .containsExactly(
+            "The removal brake keeps failing instances of Web: 9 of 10 fail.",
+            "The removal brake keeps failing instances for a few more minutes.");
+  }
 }

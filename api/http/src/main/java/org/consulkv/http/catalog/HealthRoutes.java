@@ -31,6 +31,7 @@ import org.consulkv.server.discovery.catalog.HealthReads;
 import org.consulkv.server.discovery.catalog.HealthReads.Target;
 import org.consulkv.server.discovery.catalog.InstanceJson;
 import org.consulkv.server.discovery.catalog.ListOptions;
+import org.consulkv.server.discovery.removal.RemovalOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -99,7 +100,21 @@ public final class HealthRoutes {
     this.streaming = streaming;
   }
 
+  private static void removalBrake(ApiRequest request) {
+    request.run(
+        new RemovalOperations.Status(request.capabilities().removals()),
+        report -> request.json(json -> RemovalOperations.Report.JSON.write(json, report)));
+  }
+
   public void addTo(Routes routes) {
+    routes
+        .at("/v1/health/removal-brake")
+        .on("GET", Guard.FILTERED, HealthRoutes::removalBrake)
+        .describe(
+            "readRemovalBrake",
+            "List the automatic removals that are held back",
+            ApiType.REMOVAL_BRAKE);
+
     List.of(
             routes
                 .at("/v1/health/node/{node}")

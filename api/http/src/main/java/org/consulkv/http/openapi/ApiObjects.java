@@ -37,6 +37,7 @@ import org.consulkv.server.discovery.catalog.ProxyJson;
 import org.consulkv.server.discovery.coordinate.CoordinateJson;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.discovery.query.QueryJson;
+import org.consulkv.server.discovery.removal.RemovalOperations;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvMappings;
@@ -152,6 +153,7 @@ final class ApiObjects {
       case AUTOPILOT_STATE -> mapped(AutopilotJson.STATE);
       case CLUSTER_LOAD -> mapped(LoadRoutes.REPORT);
       case PREFIX_USAGE -> mapped(PrefixUsage.Report.JSON);
+      case REMOVAL_BRAKE -> mapped(RemovalOperations.Report.JSON);
       case TOKEN_LIMIT -> mapped(LoadOperations.Limit.JSON);
       case TOKEN_RATE -> mapped(LoadRoutes.NewLimit.JSON);
       case KEYRING -> mapped(KeyringReport.JSON);

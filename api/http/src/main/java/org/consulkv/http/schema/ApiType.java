@@ -122,6 +122,7 @@ public enum ApiType implements Schema {
   THRESHOLD_REPORT,
   TOKEN,
   TOKEN_LIMIT,
+  REMOVAL_BRAKE,
   TOKEN_RATE,
   TXN_ERROR,
   TXN_OPERATION,

@@ -146,6 +146,7 @@ class CallBoundsTest {
                       secret,
                       2,
                       digest(size, i -> Message.of(2, Integer.toString(i, 36), 3, HASH))));
+      case "catalog.held" -> Example.of(READ, secret -> Message.of(1, "s1", 2, secret));
       case "catalog.view" -> Example.of(READ, secret -> Message.of(1, "load-1", 4, secret));
       case "catalog.alias", "catalog.entry", "catalog.proxy-defaults" ->
           Example.of(READ, secret -> Message.of(1, "load-1", 2, "s1", 4, secret));

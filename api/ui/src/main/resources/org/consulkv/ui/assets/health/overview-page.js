@@ -12,6 +12,7 @@ import { kindOf, notes, output } from "./checks.js";
 import { availability, conditionBadge, conditionCounts, hasChosenCondition } from "./conditions.js";
 import { furtherKeys, keyItem, watchKeys } from "./failing-keys.js";
 import { READ_CATALOG } from "./health.js";
+import { brakeNotice } from "./removal-brake.js";
 import { CONDITIONS, rank, watchSummary } from "./summary.js";
 
 /** @import { KeyRow, KeySummary } from "./failing-keys.js" */
@@ -42,7 +43,7 @@ export default class OverviewPage extends View {
     const keys = watchKeys(this);
     /** @param {Summary} catalog */
     const show = (catalog) => overview(catalog, keys);
-    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${loaded(summary, show)}`;
+    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${brakeNotice(this)} ${loaded(summary, show)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);

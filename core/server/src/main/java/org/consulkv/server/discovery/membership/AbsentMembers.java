@@ -102,7 +102,9 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
   synchronized void update() {
     StateView view = snapshots.get();
     long now = clock.nanos();
-    Set<String> present = keys(pool.members());
+    List<ClusterMember> listed = pool.members();
+    Set<String> present = present(listed);
+    Set<String> expired = keys(listed.stream().filter(it -> it.status() == Status.EXPIRED));
     departed.keySet().removeAll(present);
     departed.values().removeIf(departure -> now - departure.nanos() > RETENTION.toNanos());
     Map<String, Long> absent = new HashMap<>();
@@ -115,10 +117,17 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
       long since = absentSinceNanos.getOrDefault(name, now);
       absent.put(name, since);
       Duration missing = Duration.ofNanos(now - since);
-      boolean late = missing.compareTo(MAX_WAIT) >= 0;
-      if (announced.contains(name) || (late && missing.compareTo(timeout(view, node)) >= 0)) {
+      boolean late =
+          missing.compareTo(MAX_WAIT) >= 0
+              && !expired.contains(name)
+              && !departed.containsKey(name);
+      if (announced.contains(name)) {
         departed.put(name, new Departure(MemberRegistration.reaped(view, node), now));
-      } else if (late && !departed.containsKey(name)) {
+      } else if (late && missing.compareTo(timeout(view, node)) >= 0) {
+        ClusterMember last = MemberRegistration.reaped(view, node);
+        departed.put(
+            name, new Departure(last.server().isEmpty() ? last.with(Status.EXPIRED) : last, now));
+      } else if (late) {
         failed.add(
             new ClusterMember(
                 node.name(),
@@ -143,12 +152,17 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
   public synchronized List<ClusterMember> members() {
     List<ClusterMember> members = new ArrayList<>(pool.members());
     if (!failed.isEmpty() || !departed.isEmpty()) {
-      Set<String> present = keys(members);
+      Set<String> present = present(members);
       Stream.concat(failed.stream(), departed.values().stream().map(Departure::member))
           .filter(member -> !present.contains(FoldedName.fold(member.name())))
           .forEach(members::add);
     }
     return members;
+  }
+
+  @Override
+  public Duration reconnectTimeout() {
+    return pool.reconnectTimeout();
   }
 
   @Override
@@ -163,10 +177,13 @@ public final class AbsentMembers implements ClusterMembers, AutoCloseable {
     listeners.add(listener);
   }
 
-  private static Set<String> keys(List<ClusterMember> members) {
-    return members.stream()
-        .map(member -> FoldedName.fold(member.name()))
-        .collect(Collectors.toSet());
+  /// The node of an expired member may still be in the catalog, where `force-leave` must find it.
+  private static Set<String> present(List<ClusterMember> members) {
+    return keys(members.stream().filter(member -> member.status() != Status.EXPIRED));
+  }
+
+  private static Set<String> keys(Stream<ClusterMember> members) {
+    return members.map(member -> FoldedName.fold(member.name())).collect(Collectors.toSet());
   }
 
   @Override

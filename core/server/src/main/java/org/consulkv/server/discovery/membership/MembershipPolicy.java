@@ -2,13 +2,17 @@ package org.consulkv.server.discovery.membership;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.server.discovery.removal.RemovalBrake;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.state.StateView;
@@ -25,6 +29,7 @@ import org.consulkv.state.radix.WatchSet;
 ///   kept, because the pool may be behind.
 /// - A member that failed keeps its node, with critical health. It never gets a new one.
 /// - A member that left or was removed has no node; see [DepartedNodes].
+/// - A member that expired counts as failed while [Removals] holds back its removal.
 /// - An id belongs to one member. If two members that seem alive have the same id, one of them is
 ///   the other's former name. The one whose agent registers itself gets the id.
 ///
@@ -36,6 +41,8 @@ final class MembershipPolicy {
 
   private final String self;
   private final String datacenter;
+  private final Removals removals;
+  private final Supplier<Duration> reconnectTimeout;
 
   private final DepartedNodes departedNodes = new DepartedNodes(GRACE);
 
@@ -43,7 +50,10 @@ final class MembershipPolicy {
   private final Map<String, String> addresses = new HashMap<>();
 
   /// @param self name of this server's node
-  MembershipPolicy(String self, String datacenter) {
+  MembershipPolicy(
+      String self, String datacenter, Removals removals, Supplier<Duration> reconnectTimeout) {
+    this.removals = removals;
+    this.reconnectTimeout = reconnectTimeout;
     this.self = self;
     this.datacenter = datacenter;
   }
@@ -63,10 +73,11 @@ final class MembershipPolicy {
   /// Returns the commands that make the catalog match the pool.
   List<CatalogCommand> changes(StateView view, List<ClusterMember> members, long nowNanos) {
     Map<String, ClusterMember> byName = byName(members);
+    countClientAgents(view, byName.values());
     List<CatalogCommand> changes = new ArrayList<>();
     Set<String> departed = new HashSet<>();
     byName.forEach((name, member) -> {
-      if (member.status() == Status.FAILED) {
+      if (member.status() == Status.FAILED || isHeldBack(view, member)) {
         MemberRegistration.row(view, name)
             .ifPresent(node -> changes.addAll(MemberRegistration.unreachable(view, node)));
       } else if (isGone(member) && !name.equals(FoldedName.fold(self))) {
@@ -88,8 +99,39 @@ final class MembershipPolicy {
     return changes;
   }
 
+  private void countClientAgents(StateView view, Collection<ClusterMember> members) {
+    int alive = 0;
+    int failed = 0;
+    for (ClusterMember member : members) {
+      if (member.isAlive() && member.server().isEmpty()) {
+        alive++;
+      } else if ((member.status() == Status.FAILED || member.status() == Status.EXPIRED)
+          && MemberRegistration.row(view, member.name()).isPresent()
+          && MemberRegistration.serverId(view, member.name()).isEmpty()) {
+        failed++;
+      }
+    }
+    removals.grace().observe(alive, failed, reconnectTimeout.get());
+    removals
+        .brake()
+        .update(
+            RemovalBrake.Kind.NODES,
+            List.of(new RemovalBrake.Group(RemovalBrake.ALL, failed, alive + failed)));
+  }
+
+  private boolean isHeldBack(StateView view, ClusterMember member) {
+    return member.status() == Status.EXPIRED
+        && MemberRegistration.row(view, member.name())
+            .filter(node ->
+                removals.grace().remaining(node.createIndex()).isPositive()
+                    || removals.brake().holdBack(RemovalBrake.Kind.NODES, RemovalBrake.ALL))
+            .isPresent();
+  }
+
   private static boolean isGone(ClusterMember member) {
-    return member.status() == Status.LEFT || member.status() == Status.REAPED;
+    return member.status() == Status.LEFT
+        || member.status() == Status.REAPED
+        || member.status() == Status.EXPIRED;
   }
 
   /// Names that differ only in case are one node. If there are several, the member that is alive

@@ -13,6 +13,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.PeriodicTask.Round;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.peer.ClusterMember;
@@ -64,6 +65,7 @@ public final class Reconciler {
   /// @param self name of this server's node
   public Reconciler(
       AbsentMembers pool,
+      Removals removals,
       CommandProposer writes,
       Supplier<Snapshot> snapshots,
       Clock clock,
@@ -77,7 +79,7 @@ public final class Reconciler {
     this.snapshots = snapshots;
     this.clock = clock;
     this.timers = timers;
-    policy = new MembershipPolicy(self, datacenter);
+    policy = new MembershipPolicy(self, datacenter, removals, pool::reconnectTimeout);
 
     task = new PeriodicTask("reconciler", timers, Backoff.EVERY_SECOND, this::reconcile);
     pool.onChange(task::wake);

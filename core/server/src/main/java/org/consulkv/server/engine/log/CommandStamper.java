@@ -37,7 +37,7 @@ public final class CommandStamper {
   private final RandomSource randomSource;
   private final boolean historyConfigured;
 
-  /// Identifies this server's monotonic clock; 0 until it is needed.
+  /// Identifies this server's monotonic clock during one leadership; 0 until it is needed.
   private final AtomicLong source = new AtomicLong();
 
   /// Null if the last applied reading is this server's own.
@@ -85,6 +85,12 @@ public final class CommandStamper {
         logged.source() == source.get()
             ? null
             : new AppliedReading(logged.source(), logged.readingNanos(), clock.nanos());
+  }
+
+  /// Makes later readings incomparable with earlier ones, when the leadership ends. If this server
+  /// is elected again, the time without a leader then counts as little as on any other.
+  public void endLeadership() {
+    source.set(0);
   }
 
   private Stamp.ClockReading read(long appliedIndex) {

@@ -46,7 +46,9 @@ public record ClusterMember(
     /// It left the pool.
     LEFT,
     /// It was removed from the pool.
-    REAPED
+    REAPED,
+    /// A client agent that was removed from the pool only because it stayed failed for too long.
+    EXPIRED
   }
 
   /// The properties of a server.

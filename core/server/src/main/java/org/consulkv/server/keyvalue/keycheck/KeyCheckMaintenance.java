@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Gatherers;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.AsyncErrors;
@@ -20,6 +19,8 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.discovery.removal.RemovalBrake;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.settings.ServerObserver;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /// The leader's work on keys with health: makes TTL checks critical, and deletes keys that have
 /// been critical for their `DeleteAfter`. Both are measured with the monotonic clock, and start
-/// again on a new leader.
+/// again on a new leader. [Removals] and [AgentAbsences] can delay a deletion.
 ///
 /// A round visits the keys that have such a time, and no others. It runs after a change of health
 /// and at the next deadline, and never while there are no such keys.
@@ -65,7 +66,14 @@ public final class KeyCheckMaintenance {
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 
+  /// Keeps the longest `DeleteAfter` from overflowing a deadline.
+  private static final Duration MAX_PAUSE = Duration.ofDays(365);
+
+  /// The time after which a key that the brake has kept is considered again.
+  private static final Duration BRAKE_RETRY = Duration.ofSeconds(30);
+
   private final CommandProposer writes;
+  private final Removals removals;
   private final Supplier<Snapshot> state;
   private final Clock clock;
   private final Timers timers;
@@ -75,11 +83,13 @@ public final class KeyCheckMaintenance {
 
   public KeyCheckMaintenance(
       CommandProposer writes,
+      Removals removals,
       Supplier<Snapshot> state,
       Clock clock,
       Timers timers,
       ServerObserver observer) {
     this.writes = writes;
+    this.removals = removals;
     this.state = state;
     this.clock = clock;
     this.timers = timers;
@@ -128,13 +138,19 @@ public final class KeyCheckMaintenance {
             .toArray(CompletableFuture[]::new));
   }
 
+  /// @param sinceNanos the time from which it counts
+  /// @param left the time until it deletes its key
+  private record TimedFailure(KeyFailure failure, long sinceNanos, Duration left) {}
+
   /// The state of one leadership.
   ///
   /// Threading: one step of one round runs at a time, on any thread.
   private final class Term {
     private final HeartbeatTimers heartbeats = new HeartbeatTimers(writes, state, clock, observer);
 
-    /// When each of the failures that the last round found was first seen.
+    private final AgentAbsences absences = new AgentAbsences(removals.grace(), clock);
+
+    /// The time from which each of the failures that the last round found counts.
     private volatile Map<KeyFailure, Long> firstSeenNanos = Map.of();
 
     private volatile boolean failing;
@@ -147,7 +163,7 @@ public final class KeyCheckMaintenance {
     private CompletableFuture<Duration> step(PeriodicTask.Round turn) {
       PeriodicTask.Work step = next;
       next = null;
-      return step == null ? new Round(this).step(turn) : step.run(turn);
+      return step == null ? new Round(this).start(turn) : step.run(turn);
     }
   }
 
@@ -158,7 +174,7 @@ public final class KeyCheckMaintenance {
     private final Term term;
     private final Snapshot snapshot = state.get();
     private final WatchSet watches = new WatchSet();
-    private final TreeScan<BoundKey> rows = snapshot.everything(BindingTables.TIMED, watches);
+    private TreeScan<BoundKey> rows = snapshot.everything(BindingTables.TIMED, watches);
     private final KeyHealthReader reader = KeyHealthReader.of(snapshot, WatchSet.NONE);
     private final Map<KeyFailure, Long> firstSeenNanos = new HashMap<>();
     private OptionalLong dueNanos = OptionalLong.empty();
@@ -170,7 +186,30 @@ public final class KeyCheckMaintenance {
       this.term = term;
     }
 
-    CompletableFuture<Duration> step(PeriodicTask.Round turn) {
+    CompletableFuture<Duration> start(PeriodicTask.Round turn) {
+      term.absences.update(snapshot);
+      return removals.brake().settings().isOn() ? count(turn, new FolderCounts()) : step(turn);
+    }
+
+    /// Visits all keys once more beforehand, because the brake must know of all failures before the
+    /// first deletion.
+    private CompletableFuture<Duration> count(PeriodicTask.Round turn, FolderCounts counts) {
+      List<BoundKey> batch = nextKeys();
+      if (batch.isEmpty()) {
+        removals.brake().update(RemovalBrake.Kind.KEYS, counts.groups());
+        rows = snapshot.everything(BindingTables.TIMED, WatchSet.NONE);
+        return step(turn);
+      }
+      for (BoundKey bound : batch) {
+        if (!bound.binding().deleteAfter().isZero()) {
+          counts.add(bound.key(), !KeyFailure.of(snapshot, bound, reader.health(bound)).isEmpty());
+        }
+      }
+      term.next = next -> count(next, counts);
+      return CompletableFuture.completedFuture(Duration.ZERO);
+    }
+
+    private CompletableFuture<Duration> step(PeriodicTask.Round turn) {
       List<BoundKey> batch = nextKeys();
       if (batch.isEmpty()) {
         return end(turn);
@@ -207,7 +246,7 @@ public final class KeyCheckMaintenance {
       for (BoundKey bound : batch) {
         if (!bound.binding().deleteAfter().isZero()) {
           deletes = true;
-          dueFailure(bound).ifPresent(due::add);
+          dueFailure(bound).filter(_ -> !isBraked(bound)).ifPresent(due::add);
         }
       }
       return due.isEmpty()
@@ -217,27 +256,57 @@ public final class KeyCheckMaintenance {
               .thenAccept(this::deleted);
     }
 
+    private boolean isBraked(BoundKey bound) {
+      boolean held =
+          removals.brake().holdBack(RemovalBrake.Kind.KEYS, FolderCounts.folderOf(bound.key()));
+      if (held) {
+        dueAt(clock.nanos() + BRAKE_RETRY.toNanos());
+      }
+      return held;
+    }
+
     private Optional<KeyFailure> dueFailure(BoundKey bound) {
       long nowNanos = clock.nanos();
-      ToLongFunction<KeyFailure> sinceNanos = it -> term.firstSeenNanos.getOrDefault(it, nowNanos);
-      ToLongFunction<KeyFailure> leftNanos =
-          it -> sinceNanos.applyAsLong(it) - nowNanos + it.limit(bound.binding()).toNanos();
-      List<KeyFailure> failures =
+      List<TimedFailure> failures =
           KeyFailure.of(snapshot, bound, reader.health(bound)).stream()
-              .sorted(Comparator.comparingLong(leftNanos))
+              .map(failure -> timed(bound, failure, nowNanos))
+              .sorted(Comparator.comparing(TimedFailure::left))
               .limit(TIMED_FAILURES)
               .toList();
+
       KeyFailure due = null;
-      for (KeyFailure failure : failures) {
-        firstSeenNanos.put(failure, sinceNanos.applyAsLong(failure));
-        long left = leftNanos.applyAsLong(failure);
-        if (left <= 0) {
-          due = failure;
+      for (TimedFailure timed : failures) {
+        firstSeenNanos.put(timed.failure(), timed.sinceNanos());
+        if (timed.left().isPositive()) {
+          dueAt(nowNanos + Collections.min(List.of(timed.left(), MAX_PAUSE)).toNanos());
         } else {
-          dueAt(nowNanos + left);
+          due = timed.failure();
         }
       }
       return Optional.ofNullable(due);
+    }
+
+    /// Leaves out the time in which the failure's recovery could not have been reported.
+    private TimedFailure timed(BoundKey bound, KeyFailure failure, long nowNanos) {
+      long sinceNanos = term.firstSeenNanos.getOrDefault(failure, nowNanos);
+      Duration limit = failure.limit(bound.binding());
+
+      Duration grace = removals.grace().remaining(bound.index());
+      if (grace.isPositive() && grace.toNanos() > sinceNanos - nowNanos) {
+        sinceNanos = nowNanos + grace.toNanos();
+      }
+      if (isReportedByAgent(bound, failure)) {
+        sinceNanos = term.absences.countsFromNanos(snapshot, failure.node(), sinceNanos);
+        if (AgentAbsences.hasFailed(snapshot, failure.node())) {
+          limit = Collections.max(List.of(limit, KeyFailure.MIN_UNREPORTED));
+        }
+      }
+      return new TimedFailure(failure, sinceNanos, limit.plusNanos(sinceNanos - nowNanos));
+    }
+
+    private static boolean isReportedByAgent(BoundKey bound, KeyFailure failure) {
+      OwnCheck own = bound.binding().own();
+      return !failure.checkId().isEmpty() || (own != null && own.dependsOnNode());
     }
 
     private void deleted(Outcome outcome) {

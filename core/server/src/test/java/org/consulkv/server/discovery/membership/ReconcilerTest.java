@@ -10,6 +10,7 @@ import java.util.UUID;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
+import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.keyvalue.session.NewSession;
@@ -88,7 +89,7 @@ class ReconcilerTest {
 
   @Test
   void removesAMemberThatLeftOrWasReaped() {
-    for (Status end : List.of(Status.LEFT, Status.REAPED)) {
+    for (Status end : List.of(Status.LEFT, Status.REAPED, Status.EXPIRED)) {
       pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
       pool.is("web1", end);
       assertThat(found("web1")).isEmpty();
@@ -243,6 +244,91 @@ class ReconcilerTest {
     leader.log.lead(false);
     pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
     leader.time.advance(Duration.ofMinutes(5));
+    assertThat(found("web1")).isEmpty();
+  }
+
+  private void join(int agents) {
+    pool.put(leader.server.config().asMember());
+    for (int i = 0; i < agents; i++) {
+      pool.put(FakeClusterMembers.client("web" + i, new UUID(1, i).toString(), "10.0.0.7"));
+    }
+  }
+
+  private void expire(int agents) {
+    for (Status status : List.of(Status.FAILED, Status.EXPIRED)) {
+      for (int i = 0; i < agents; i++) {
+        pool.is("web" + i, status);
+      }
+    }
+  }
+
+  @Test
+  void aNewLeaderLetsMembersReturnThatExpiredDuringTheOutage() {
+    join(4);
+    leader.log.lead(false);
+    expire(2);
+    pool.is("web2", Status.REAPED);
+    leader.log.lead(true);
+    assertThat(found("web2")).isEmpty();
+
+    leader.time.advance(Duration.ofSeconds(59));
+    assertThat(health("web0")).isEqualTo("critical");
+    long created = node("web0").createIndex();
+    pool.is("web0", Status.ALIVE);
+    leader.time.advance(Duration.ofSeconds(70));
+    assertThat(node("web0").createIndex()).isEqualTo(created);
+    assertThat(found("web1")).isEmpty();
+  }
+
+  @Test
+  void removesNoNodeWhileAllClientAgentsAreCutOff() {
+    join(3);
+    expire(3);
+    leader.time.advance(Duration.ofMinutes(30));
+    pool.is("web0", Status.ALIVE);
+    leader.time.advance(Duration.ofSeconds(59));
+    assertThat(health("web1")).isEqualTo("critical");
+
+    leader.time.advance(Duration.ofSeconds(70));
+    assertThat(found("web1")).isEmpty();
+  }
+
+  @Test
+  void removesAllClientAgentsAfterTheReconnectTimeout() {
+    pool.reconnectTimeout = Duration.ofMinutes(10);
+    join(3);
+    expire(3);
+    leader.time.advance(Duration.ofMinutes(14));
+    assertThat(found("web1")).isEmpty();
+  }
+
+  @Test
+  void theBrakeKeepsNodesButNeitherTheirSessionsNorThoseForcedToLeave() {
+    leader
+        .server
+        .capabilities()
+        .removals()
+        .configure(new BrakeSettings(50, 3, Duration.ofMinutes(20)));
+    join(6);
+    var session =
+        leader
+            .server
+            .capabilities()
+            .sessions()
+            .create(NewSession.of("web1"), CallerId.SYSTEM)
+            .join();
+    leader.lock("lock", session.toString());
+    expire(5);
+    leader.time.advance(Duration.ofMinutes(10));
+    assertThat(health("web1")).isEqualTo("critical");
+    assertThat(leader.get("lock").orElseThrow().session()).isEmpty();
+
+    pool.unknownLeft.accept("web0");
+    leader.time.advance(Duration.ofSeconds(1));
+    assertThat(found("web0")).isEmpty();
+    assertThat(found("web1")).isPresent();
+
+    leader.time.advance(Duration.ofMinutes(11));
     assertThat(found("web1")).isEmpty();
   }
 

@@ -28,9 +28,14 @@ import org.consulkv.state.restore.RestoreCommand;
 final class BoundKeys {
   static final String NODE = "n";
 
-  final TestServer node = new TestServer();
+  final TestServer node;
 
   BoundKeys() {
+    this(new TestServer());
+  }
+
+  BoundKeys(TestServer node) {
+    this.node = node;
     register(List.of());
   }
 

@@ -239,4 +239,17 @@ class KvMaintenanceTest {
     node.put("a", "2");
     assertThat(HistoryQueries.reachesBackTo(node.store.snapshot(), Long.MAX_VALUE)).isFalse();
   }
+
+  @Test
+  void leavesTimeForARenewalIfTheSameServerLeadsAgain() {
+    put("a", Duration.ofSeconds(5));
+    node.log.lead(false);
+    node.time.advance(Duration.ofMinutes(1));
+    node.log.lead(true);
+    node.time.advance(Duration.ofSeconds(4));
+    assertThat(node.get("a")).isPresent();
+
+    node.time.advance(Duration.ofSeconds(1).plus(STEP));
+    assertThat(node.get("a")).isEmpty();
+  }
 }

@@ -1,0 +1,49 @@
+package org.consulkv.node.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.keycheck.RemoteKeyCheckClient;
+import org.consulkv.node.sync.RemoteCatalogClient;
+import org.consulkv.node.sync.RemovalClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The answer of [RemovalClient] on a client agent whose servers do not answer its call.
+class RemovalFallbackTest {
+  private final FakeCluster cluster = new FakeCluster();
+  private final Router router = cluster.router(1, 100);
+
+  RemovalFallbackTest() {
+    cluster.server("s1", "dc1");
+    cluster.server("s2", "dc1");
+    cluster.fails("s2", RpcException.Reason.UNREACHABLE);
+  }
+
+  private CompletableFuture<List<String>> held() {
+    var keyChecks = new RemoteKeyCheckClient(router, "n", () -> "");
+    var catalog = new RemoteCatalogClient(router, () -> "", keyChecks.writer());
+    var answer =
+        new RemovalClient("n", catalog, router, Optional.empty(), () -> "").held(List.of("web"));
+    cluster.time.advance(FakeCluster.HOLD);
+    return answer;
+  }
+
+  @Test
+  void serversOfAnEarlierReleaseHoldNothing() {
+    var unknown = new RpcException(RpcException.Reason.UNREACHABLE, "unknown method catalog.held");
+    cluster.answers.put("s1", () -> CompletableFuture.failedFuture(unknown));
+    assertThat(held()).isCompletedWithValue(List.of());
+  }
+
+  @ParameterizedTest
+  @EnumSource(RpcException.Reason.class)
+  void noOtherFailurePermitsADeregistration(RpcException.Reason reason) {
+    cluster.fails("s1", reason);
+    assertThat(held()).isCompletedExceptionally();
+  }
+}

@@ -1,0 +1,59 @@
+package org.consulkv.cli.health;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonObject;
+
+/// Describes the automatic removals that the leader's removal brake holds back.
+final class BrakeHolds {
+  private BrakeHolds() {}
+
+  /// Returns one line for each hold. A failure is a line too, because the checks are still valid.
+  ///
+  /// @param service empty for all holds
+  static List<String> read(Client client, String service) {
+    try (Response response = client.get("/v1/health/removal-brake").send()) {
+      // 404 is Consul or release 1.0, and 403 a blocked endpoint.
+      if (response.status() == 404 || response.status() == 403) {
+        return List.of();
+      }
+      if (response.status() != 200) {
+        throw response.unexpected();
+      }
+      if (!(response.json() instanceof JsonObject report)) {
+        throw new ClientError("the response is not a JSON object");
+      }
+
+      List<String> lines = new ArrayList<>();
+      report.objects("Holds").stream()
+          .filter(hold -> service.isEmpty() || concerns(hold, service))
+          .forEach(hold -> lines.add(describe(hold)));
+      if (report.isTrue("Truncated")) {
+        lines.add("The removal brake holds further groups.");
+      }
+      return lines;
+    } catch (ClientError e) {
+      return List.of("Failed to read the state of the removal brake: " + e.text());
+    }
+  }
+
+  private static boolean concerns(JsonObject hold, String service) {
+    String name = hold.text("Name");
+    return hold.text("Kind").equals("instances")
+        && (name.isEmpty() || FoldedName.same(name, service));
+  }
+
+  private static String describe(JsonObject hold) {
+    String name = HealthText.oneLine(hold.text("Name"));
+    String group = hold.text("Kind") + (name.isEmpty() ? "" : " of " + name);
+    return "The removal brake keeps failing "
+        + group
+        + (hold.isTrue("Recovering")
+            ? " for a few more minutes."
+            : ": " + hold.number("Failing") + " of " + hold.number("Total") + " fail.");
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.server.discovery.removal;
+
+import org.jspecify.annotations.NullMarked;
