@@ -12,10 +12,12 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import org.consulkv.benchmarks.load.Workload.Setting;
 
-/// Reads of a [LargeCatalog], one at a time, each after a change of an instance of the large
-/// service. A fleet of this size is never still, and a still one would be answered from caches.
+/// Reads of a [LargeCatalog], one at a time, each after a change of an instance, usually of the
+/// large service. A fleet of this size is never still, and a still one would be answered from
+/// caches.
 ///
 /// Threading: confined to one thread.
 final class CatalogLookups implements AutoCloseable {
@@ -45,6 +47,9 @@ final class CatalogLookups implements AutoCloseable {
     long ask(int number) throws IOException;
   }
 
+  /// @param changed returns the instance that changes before a lookup
+  private record Kind(IntUnaryOperator changed, Lookup lookup) {}
+
   private CatalogLookups(ServerProcess server, LargeCatalog catalog) throws IOException {
     this.catalog = catalog;
     client = Client.connect(server.http());
@@ -57,7 +62,7 @@ final class CatalogLookups implements AutoCloseable {
       throws IOException {
     try (var lookups = new CatalogLookups(server, catalog)) {
       Map<String, Cost> costs = new LinkedHashMap<>();
-      for (Map.Entry<String, Lookup> kind : lookups.kinds().entrySet()) {
+      for (Map.Entry<String, Kind> kind : lookups.kinds().entrySet()) {
         var _ = lookups.repeat(kind.getValue(), setting.warmUp());
         costs.put(kind.getKey(), lookups.repeat(kind.getValue(), setting.measured()));
       }
@@ -65,24 +70,26 @@ final class CatalogLookups implements AutoCloseable {
     }
   }
 
-  private Map<String, Lookup> kinds() {
-    var kinds = new LinkedHashMap<String, Lookup>();
-    kinds.put("HTTP, one small service", get(health(smallService(0))));
-    kinds.put("HTTP, each small service in turn", number -> get(health(any(number))).ask(number));
-    kinds.put("HTTP, the large service", get(health(LARGE)));
-    kinds.put("DNS, one small service", srv(_ -> smallService(0)));
-    kinds.put("DNS, each small service in turn", srv(this::any));
-    kinds.put("DNS, the large service", srv(_ -> LARGE));
+  private Map<String, Kind> kinds() {
+    IntUnaryOperator ofLarge = number -> number % catalog.largeInstances();
+    IntUnaryOperator ofAny = number -> catalog.firstInstanceOf(any(number));
+    var kinds = new LinkedHashMap<String, Kind>();
+    kinds.put("HTTP, an unchanged small service", new Kind(ofLarge, get(health(smallService(0)))));
     kinds.put(
-        "DNS, unknown addresses",
-        number ->
-            ask(
-                (number & 255) + "." + (number >> 8 & 255) + ".168.192.in-addr.arpa",
-                DnsThroughput.Type.PTR));
-    kinds.put("list of services", get("/v1/catalog/services"));
-    kinds.put("usage", get("/v1/operator/usage"));
-    kinds.put("metrics", get("/v1/agent/metrics"));
-    kinds.put("overview of the web interface", get(MillionInstances.OVERVIEW));
+        "HTTP, a changed small service",
+        new Kind(ofAny, number -> get(health(smallService(any(number)))).ask(number)));
+    kinds.put("HTTP, the large service", new Kind(ofLarge, get(health(LARGE))));
+    kinds.put("DNS, an unchanged small service", new Kind(ofLarge, srv(_ -> smallService(0))));
+    kinds.put(
+        "DNS, a changed small service", new Kind(ofAny, srv(number -> smallService(any(number)))));
+    kinds.put("DNS, the large service", new Kind(ofLarge, srv(_ -> LARGE)));
+    kinds.put(
+        "DNS, an unknown address",
+        new Kind(ofAny, _ -> ask("1.0.168.192.in-addr.arpa", DnsThroughput.Type.PTR)));
+    kinds.put("list of services", new Kind(ofAny, get("/v1/catalog/services")));
+    kinds.put("usage", new Kind(ofAny, get("/v1/operator/usage")));
+    kinds.put("metrics", new Kind(ofAny, get("/v1/agent/metrics?format=prometheus")));
+    kinds.put("overview of the web interface", new Kind(ofAny, get(MillionInstances.OVERVIEW)));
     return kinds;
   }
 
@@ -90,8 +97,8 @@ final class CatalogLookups implements AutoCloseable {
     return "/v1/health/service/" + service + "?passing";
   }
 
-  private String any(int number) {
-    return smallService((int) ((long) number * STRIDE % catalog.smallServices()));
+  private int any(int number) {
+    return (int) ((long) number * STRIDE % catalog.smallServices());
   }
 
   private Lookup get(String path) {
@@ -122,16 +129,16 @@ final class CatalogLookups implements AutoCloseable {
     return response.getLength();
   }
 
-  private Cost repeat(Lookup lookup, Duration duration) throws IOException {
+  private Cost repeat(Kind kind, Duration duration) throws IOException {
     var latencies = new Histogram();
     long totalNanos = 0;
     long bytes = 0;
     long endNanos = System.nanoTime() + duration.toNanos();
     while (latencies.total() < LEAST_LOOKUPS || System.nanoTime() < endNanos) {
       changes++;
-      client.sendOk(catalog.instance(changes % catalog.largeInstances(), 10_000 + changes % 9973));
+      client.sendOk(catalog.instance(kind.changed().applyAsInt(changes), 10_000 + changes % 9973));
       long start = System.nanoTime();
-      bytes = lookup.ask(changes);
+      bytes = kind.lookup().ask(changes);
       long nanos = System.nanoTime() - start;
       latencies.add(nanos);
       totalNanos += nanos;

@@ -38,6 +38,10 @@ record LargeCatalog(int instances) {
     return "service-" + number;
   }
 
+  int firstInstanceOf(int smallService) {
+    return largeInstances() + smallService * PER_SMALL_SERVICE;
+  }
+
   String serviceOf(int instance) {
     return instance < largeInstances()
         ? LARGE

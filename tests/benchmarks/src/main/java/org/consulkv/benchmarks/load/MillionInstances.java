@@ -50,7 +50,7 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
       run.read("list of nodes in the web interface", "/v1/internal/ui/health?stale");
       try (ServerProcess agent = ServerProcess.client(setting.consul(), server)) {
         Client.awaitOk(agent, Requests.get("/v1/kv/bench/first"));
-        run.changeOneInstance(agent, catalog.largeInstances());
+        run.changeOneInstance(agent, catalog.firstInstanceOf(0));
         run.changeOneInstance(agent, 0);
         run.deploy(agent);
         run.failATenth(agent);
@@ -62,7 +62,7 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
   }
 
   private static ServerProcess start(Setting setting) throws IOException {
-    ServerProcess server = ServerProcess.durable(setting.consul());
+    ServerProcess server = ServerProcess.withPrometheus(setting.consul());
     try {
       Client.awaitOk(server, Requests.put("bench/first").with(0));
       return server;

@@ -84,6 +84,12 @@ final class ServerProcess implements AutoCloseable {
         freePort());
   }
 
+  /// A durable server that offers its metrics to Prometheus.
+  static ServerProcess withPrometheus(Path consul) throws IOException {
+    String telemetry = "\"telemetry\": {\"prometheus_retention_time\": \"1m\"}, ";
+    return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + telemetry, freePort());
+  }
+
   /// A durable server that denies by default. Requests without a token, which prepare the
   /// measurement, use a management token.
   static ServerProcess secured(Path consul, boolean https) throws IOException {
