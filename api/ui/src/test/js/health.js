@@ -35,6 +35,7 @@ export function healthTests() {
     await field(page, "Tag").fill("http");
     assert.deepEqual(await names(page), ["checkout", "search", "web", "gateway"]);
     await field(page, "Node").fill("fra-app-1");
+    await see(row(page, "gateway"), "gateway");
     assert.deepEqual(await names(page), ["checkout", "gateway"]);
     await press(page, "1 degraded");
     assert.deepEqual(await names(page), ["checkout"]);

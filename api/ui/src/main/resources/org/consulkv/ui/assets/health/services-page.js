@@ -25,6 +25,9 @@ const COLUMNS = [
   { title: "Available", style: "numeric", cell: availability, sortBy: availableShare },
 ];
 
+/** Only the filter by node needs the healthy nodes, so they are read when it is first used. */
+const LOADING_NODES = html`<p class="loading" role="status">Loading…</p>`;
+
 /** All services, the worst first and with their reasons. */
 export default class ServicesPage extends View {
   render() {
@@ -34,7 +37,7 @@ export default class ServicesPage extends View {
 customElements.define("services-page", ServicesPage);
 
 /** @param {Summary} summary */
-function list({ Services, Nodes }) {
+function list({ Services, Nodes, NodeCount }) {
   if (Services.length === 0) return empty("No services", READ_CATALOG);
   const [search, tag, node] = ["search", "tag", "node"].map(param);
   // A whole name means that node alone: web-1, and not web-10.
@@ -53,9 +56,12 @@ function list({ Services, Nodes }) {
       ${filterField("Search services")} ${filterField("Tag", "tag")} ${filterField("Node", "node")}
     </div>
     ${nodesDown([...nodes].filter((row) => row.Condition === "down" && row.Affected.length > 0))}
-    ${shown.length > 0 ? pagedTable(shown, (row) => row.Name, COLUMNS) : empty("No service matches")}
+    ${node && Nodes.length < NodeCount ? LOADING_NODES : table(shown)}
   `;
 }
+
+/** @param {ServiceRow[]} rows */
+const table = (rows) => (rows.length > 0 ? pagedTable(rows, (row) => row.Name, COLUMNS) : empty("No service matches"));
 
 /** @param {NodeRow[]} nodes */
 function nodesDown(nodes) {
