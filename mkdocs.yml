@@ -56,6 +56,7 @@ nav:
       - Monitoring: guides/monitoring.md
       - Finding problems: guides/doctor.md
       - Sick servers: guides/sick-servers.md
+      - When the servers are down: guides/outage.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md
@@ -89,6 +90,7 @@ nav:
       - Web interface in detail: reference/web-interface.md
       - Installation in detail: reference/install.md
       - Monitoring in detail: reference/monitoring.md
+      - Last known answers: reference/outage.md
       - Load and rate limits: reference/load.md
       - Sizing in detail: reference/sizing.md
       - Security in detail: reference/security.md

@@ -55,6 +55,7 @@ final class KeyExamples {
           Map.entry("http_config.allow_write_http_from", "[\"10.0.0.0/8\"]"),
           Map.entry("http_config.allowed_origins", "[\"https://a.example\"]"),
           Map.entry("http_config.use_cache", "false"),
+          Map.entry("last_known.enabled", "false"),
           Map.entry("leave_on_terminate", "false"),
           Map.entry("limits.request_limits.mode", "\"enforcing\""),
           Map.entry("log_level", "\"warn\""),

@@ -17,6 +17,7 @@ import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.outage.LastKnown;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
@@ -40,6 +41,12 @@ public interface Agent extends AutoCloseable {
 
   /// Sends requests to other agents.
   Router router();
+
+  /// Keeps answers for the time in which no server answers; empty for a server, and without
+  /// `last_known.enabled`.
+  default Optional<LastKnown> lastKnown() {
+    return Optional.empty();
+  }
 
   /// The methods that this agent offers to other agents.
   RpcMethods rpc();

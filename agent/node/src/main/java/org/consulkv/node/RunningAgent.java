@@ -39,6 +39,7 @@ import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.ProcessGauges;
+import org.consulkv.node.outage.LastKnown;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
@@ -69,6 +70,7 @@ public final class RunningAgent implements Agent {
   private final Optional<Takeover> takeover;
   private final ServiceIdentities identities;
   private final MaintenanceRelay maintenance;
+  private final Optional<LastKnown> lastKnown;
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
@@ -127,6 +129,7 @@ public final class RunningAgent implements Agent {
     takeover = node.startTakeover(this::config, cluster, metrics, () -> ended.complete(0));
     diagnostics = node.startDiagnostics(this::config, cluster, identities, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
+    lastKnown = LastKnown.start(config, dependencies, node.router(), local.state(), metrics);
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -200,6 +203,7 @@ public final class RunningAgent implements Agent {
               ended,
               List.of(removeState, removeAgent));
       rollback.add(agent.identities::close);
+      agent.lastKnown.ifPresent(started -> rollback.add(started::close));
       agent.registerGauges();
       var _ = cluster.nameLost().thenRun(agent::nameLost);
       rollback.commit();
@@ -321,6 +325,11 @@ public final class RunningAgent implements Agent {
   @Override
   public Optional<NodeClaims> claims() {
     return node.claims();
+  }
+
+  @Override
+  public Optional<LastKnown> lastKnown() {
+    return lastKnown;
   }
 
   @Override
@@ -460,6 +469,7 @@ public final class RunningAgent implements Agent {
   @Override
   public void close() {
     SERVER_LOG.info("shutting down server");
+    lastKnown.ifPresent(LastKnown::close);
     identities.close();
     local.close();
     metrics.close();

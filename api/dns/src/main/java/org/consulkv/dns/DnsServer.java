@@ -42,7 +42,8 @@ public final class DnsServer implements AutoCloseable {
   static DnsServer start(
       Agent agent, List<ListenAddress> addresses, Clock clock, RandomSource randomSource)
       throws IOException {
-    RemoteServers servers = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns);
+    RemoteServers servers =
+        new RemoteServers(agent.router(), agent::config, agent.tokens()::dns, agent.lastKnown());
     LongSupplier serial = () -> clock.now().getEpochSecond();
     AnswerSource source =
         agent

@@ -205,7 +205,12 @@ public final class HttpServer implements AutoCloseable {
     Executor mayBlock = Thread::startVirtualThread;
     RequestForwarder forwarder =
         new RequestForwarder(
-            agent.router(), agent.server(), timeouts, agentConfig.cache(), mayBlock);
+            agent.router(),
+            agent.server(),
+            timeouts,
+            agentConfig.cache(),
+            agent.lastKnown(),
+            mayBlock);
 
     Authenticator access =
         new Authenticator(

@@ -2,6 +2,7 @@ package org.consulkv.node.acl;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -42,6 +43,9 @@ public final class RemoteTokens implements TokenSource {
 
   /// After no server answered, requests apply the down policy at once for this long.
   private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /// The lifetime of a token that does not expire.
+  public static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
   private static final int MOST_TOKENS = 10_000;
 
@@ -121,6 +125,27 @@ public final class RemoteTokens implements TokenSource {
   public static ServerTokens.OtherServers forSickServer(Router router) {
     return new RemoteTokens(router::toServer, router::nanos, "deny", SHORTEST_TTL)
     .new RecentAnswers();
+  }
+
+  /// Asks a server for how long a token remains valid, at most [#FOREVER]; empty if it does not
+  /// exist.
+  public static CompletableFuture<Optional<Duration>> lifeLeft(Router router, String secret) {
+    return router
+        .toServer(resolveCall(secret, router.nanos()))
+        .thenApply(AclCalls.RESOLVE::decodeResponse)
+        .thenApply(found ->
+            found
+                .permissions()
+                .map(_ ->
+                    found.expiresInMillis() == 0
+                        ? FOREVER
+                        : Duration.ofMillis(found.expiresInMillis())));
+  }
+
+  private static RoutedCall resolveCall(String secret, long nowNanos) {
+    Bytes request = AclCalls.RESOLVE.encodeRequest(new TokenSecret(secret));
+    return new RoutedCall(AclCalls.RESOLVE.name(), request, true, TIMEOUT, nowNanos)
+        .withoutWaiting();
   }
 
   private final class RecentAnswers implements ServerTokens.OtherServers {
@@ -270,13 +295,9 @@ public final class RemoteTokens implements TokenSource {
       }
       token.asking = done;
     }
-    Bytes request = AclCalls.RESOLVE.encodeRequest(new TokenSecret(secret));
-    RoutedCall question =
-        new RoutedCall(AclCalls.RESOLVE.name(), request, true, TIMEOUT, clock.getAsLong())
-            .withoutWaiting();
     var _ =
         servers
-            .apply(question)
+            .apply(resolveCall(secret, clock.getAsLong()))
             .thenApply(RemoteTokens::decode)
             .whenComplete((answer, failure) -> {
               answered(secret, token, answer, failure);

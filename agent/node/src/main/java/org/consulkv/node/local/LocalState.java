@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckDefinition;
@@ -43,6 +44,10 @@ public final class LocalState implements CheckListener {
       new ConcurrentSkipListMap<>(FoldedName.ORDER);
   private final Map<String, Set<String>> checksOf = new TreeMap<>(FoldedName.ORDER);
   private final Map<String, Long> criticalSinceNanos = new TreeMap<>(FoldedName.ORDER);
+
+  /// The checks that have had a result. The others may be critical, although nothing has failed.
+  private final Set<String> withResult = new TreeSet<>(FoldedName.ORDER);
+
   private final UnsyncedItems unsynced = new UnsyncedItems();
 
   /// @param node this agent's node, as it should be in the catalog
@@ -99,6 +104,24 @@ public final class LocalState implements CheckListener {
       Optional.ofNullable(checks.get(id)).ifPresent(found::add);
     }
     return found;
+  }
+
+  /// The checks of a service and of the node that have had a result; empty if there is no such
+  /// service.
+  public synchronized Optional<List<Check>> results(String serviceId) {
+    if (!services.containsKey(serviceId)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Stream.concat(checksOf("").stream(), checksOf(serviceId).stream())
+            .filter(check -> check.definition() == null || withResult.contains(check.id()))
+            .map(LocalCheck::check)
+            .toList());
+  }
+
+  /// Records that the status with which a check is added is a result of an earlier process.
+  synchronized void resultRestored(String checkId) {
+    withResult.add(checkId);
   }
 
   private Set<String> idsOf(String serviceId) {
@@ -174,6 +197,7 @@ public final class LocalState implements CheckListener {
         .computeIfAbsent(check.serviceId(), _ -> new TreeSet<>(FoldedName.ORDER))
         .add(check.id());
     CheckDefinition definition = check.definition();
+
     if (definition != null
         && definition.gracePeriod().isPositive()
         && (old == null || !definition.equals(old.definition()))) {
@@ -228,6 +252,7 @@ public final class LocalState implements CheckListener {
     LocalCheck check = checks.remove(id);
     if (check != null) {
       removeFromService(check);
+      withResult.remove(id);
       criticalSinceNanos.remove(id);
       deferrals.cancel(id);
       unsynced.addRemoved(new OfCheck(id), ownerOf(check));
@@ -263,6 +288,9 @@ public final class LocalState implements CheckListener {
       LocalCheck old = checks.get(id);
       if (old == null || old.definition() != definition) {
         return;
+      }
+      if (status != null) {
+        withResult.add(id);
       }
       String newStatus = status == null ? old.check().status() : status.text();
       boolean sameStatus = old.check().status().equals(newStatus);

@@ -255,6 +255,7 @@ public final class Registrations {
     LocalCheck old = state.check(check.id()).orElse(null);
     Heartbeat last = savedState.validHeartbeat(check);
     if (old == null && last != null) {
+      state.resultRestored(check.id());
       return check.with(last.status().text(), last.output());
     }
     return check.origin() == Origin.LOCAL

@@ -217,6 +217,10 @@ public enum CounterMetric implements Metric {
       "dns.stale_queries",
       "questions",
       "DNS answers of this server more than 5 s after its last contact with the leader."),
+  LAST_KNOWN_ANSWERS(
+      "last_known.answers",
+      "answers",
+      "Last known answers that this client agent gave because no server answered. Not in Consul."),
   KV_CHECKS_EXPIRED(
       "kv.checks.expired",
       "checks",

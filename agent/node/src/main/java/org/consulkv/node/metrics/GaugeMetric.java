@@ -22,6 +22,10 @@ public enum GaugeMetric implements Metric {
       "servers",
       "Servers whose checksum of the data differs from this one's. Not in Consul."),
   CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Responses in the agent's cache."),
+  LAST_KNOWN_ENTRIES(
+      "last_known.entries",
+      "answers",
+      "Answers without a view that this client agent keeps for an outage. Not in Consul."),
   CALLERS_BUSY(
       "callers.busy",
       "requests",

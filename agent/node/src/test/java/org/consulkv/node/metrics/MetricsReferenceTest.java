@@ -48,7 +48,7 @@ class MetricsReferenceTest {
                   + " without labels."),
           new Topic(
               "HTTP and DNS",
-              "api|dns|client\\.api|client\\.rpc\\.error|cache",
+              "api|dns|last_known|client\\.api|client\\.rpc\\.error|cache",
               "The label `path` names the route, such as `v1_kv_` for all paths under `/v1/kv/`."),
           new Topic(
               "Calls between agents",

@@ -3,16 +3,20 @@ package org.consulkv.dns.forward;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.dns.forward.DnsCalls.DnsMessage;
+import org.consulkv.dns.forward.DnsCalls.LocalInstance;
 import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
 import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
+import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
@@ -28,6 +32,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Caller;
@@ -130,38 +135,31 @@ public final class ForwardedQuestionHandler {
                 .thenCompose(ready -> {
                   var prepared = new Lookup(zone, ready, serial.getAsLong());
                   Caller caller = Objects.requireNonNull(envelope.caller());
+                  var builder =
+                      new ResponseBuilder(asked.config(), !asked.config().recursors().isEmpty());
+                  Function<Answer, DnsResponse> encoder =
+                      answer -> builder.answer(query.get(), record, answer);
                   var read =
                       new CatalogLookup<>(catalog -> {
-                        Supplier<Optional<DnsResponse>> response =
-                            () ->
-                                prepared
-                                    .answer(catalog, question)
-                                    .map(answer ->
-                                        new ResponseBuilder(
-                                                asked.config(),
-                                                !asked.config().recursors().isEmpty())
-                                            .answer(query.get(), record, answer));
                         Optional<String> service = prepared.service(question);
-                        Optional<DnsResponse> found =
-                            service.isEmpty()
-                                ? response.get()
-                                : responses
-                                    .find(
-                                        new ServiceResponses.Request(
-                                            asked.key(query.get()),
-                                            service.get(),
-                                            caller,
-                                            change.resultNow()),
-                                        catalog,
-                                        response)
-                                    .map(ServiceResponses.Found::response);
-                        return found
-                            .map(built -> ServiceResponses.written(built, asked))
-                            .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false));
+                        if (service.isEmpty()) {
+                          return uncached(prepared, catalog, question, asked, encoder);
+                        }
+                        var request =
+                            new ServiceResponses.Request(
+                                asked.key(query.get()), service.get(), caller, change.resultNow());
+                        ServiceResponses.Found found =
+                            responses
+                                .find(
+                                    request,
+                                    catalog,
+                                    () -> prepared.answer(catalog, question).map(encoder))
+                                .orElseThrow();
+                        return ServiceResponses.written(found.response(), asked);
                       });
                   return server.gateway().read(envelope, read, QueryOptions.STALE);
                 })
-                .thenApply(found -> DnsCalls.ASK.encodeResponse(found.value())));
+                .thenApply(found -> encodeWithAge(found.value())));
     // A prepared query may wait for another datacenter, which must not delay the agent's calls.
     var _ =
         started.thenAccept(execution -> {
@@ -170,6 +168,35 @@ public final class ForwardedQuestionHandler {
           }
         });
     return call;
+  }
+
+  private static DnsMessage uncached(
+      Lookup lookup,
+      CatalogReader catalog,
+      Question question,
+      ForwardedQuestion asked,
+      Function<Answer, DnsResponse> encoder) {
+    List<LocalInstance> local = new ArrayList<>();
+    Optional<DnsResponse> response =
+        lookup
+            .reporting(
+                asked.node(),
+                (id, record) ->
+                    local.add(new LocalInstance(id, Bytes.owning(record.rdataToWireCanonical()))))
+            .answer(catalog, question)
+            .map(encoder);
+    DnsMessage message =
+        response
+            .map(built -> ServiceResponses.written(built, asked))
+            .orElseGet(() -> new DnsMessage(Bytes.EMPTY, false, 0, List.of()));
+    return new DnsMessage(message.message(), message.restricted(), 0, local);
+  }
+
+  private Bytes encodeWithAge(DnsMessage message) {
+    long lastContactMillis = Math.max(0, server.replica().contact().last().toMillis());
+    return DnsCalls.ASK.encodeResponse(
+        new DnsMessage(
+            message.message(), message.restricted(), lastContactMillis, message.localInstances()));
   }
 
   private CompletableFuture<QueryExecutor> ready(

@@ -5,15 +5,21 @@ import static org.consulkv.dns.forward.DnsCalls.WATCH;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.forward.DnsCalls.DnsMessage;
+import org.consulkv.dns.forward.DnsCalls.LocalInstance;
 import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
 import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
+import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.TokenProblem;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.cache.AgentCache;
@@ -21,6 +27,8 @@ import org.consulkv.node.cache.CacheKey;
 import org.consulkv.node.cache.CacheLimits;
 import org.consulkv.node.cache.CachedResponse;
 import org.consulkv.node.cache.Fetcher.FetchResult;
+import org.consulkv.node.outage.LastKnown;
+import org.consulkv.node.outage.LocalInstances;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -40,9 +48,22 @@ public final class RemoteServers {
   private final AgentCache<Bytes> cache;
   private final Supplier<String> token;
   private final TokenWarnings warnings;
+  private final Optional<LastKnown> lastKnown;
+
+  /// The response to a question.
+  ///
+  /// @param message empty if the question is not about the agent's domains
+  /// @param lastKnown whether it is an earlier response, to a question with another ID
+  /// @param failing the data of the records that must be left out of an earlier response
+  public record Reply(Bytes message, boolean lastKnown, Set<Bytes> failing) {}
 
   /// @param token returns the secret of the agent's token for DNS
-  public RemoteServers(Router router, Supplier<AgentConfig> config, Supplier<String> token) {
+  public RemoteServers(
+      Router router,
+      Supplier<AgentConfig> config,
+      Supplier<String> token,
+      Optional<LastKnown> lastKnown) {
+    this.lastKnown = lastKnown;
     this.router = router;
     this.token = token;
     warnings = new TokenWarnings(router::nanos);
@@ -64,9 +85,55 @@ public final class RemoteServers {
   /// @param datacenter whose servers to ask; empty for this agent's own
   public CompletableFuture<Bytes> ask(
       Optional<String> datacenter, byte[] message, boolean tcp, InetAddress sender) {
-    CompletableFuture<Bytes> response =
-        ask(datacenter, question(message, tcp, sender, datacenter.isEmpty()));
-    CompletableFuture<Bytes> decoded = response.thenApply(this::received);
+    return decoded(
+        ask(datacenter, question(message, tcp, sender, datacenter.isEmpty())), this::received);
+  }
+
+  /// Returns the response of a server of this datacenter, or else the last known one. The future
+  /// can be cancelled.
+  ///
+  /// @param destination names the servers that the answer depends on
+  public CompletableFuture<Reply> askOrRecall(
+      DnsQuery query, byte[] message, InetAddress sender, String destination) {
+    ForwardedQuestion question = question(message, query.tcp(), sender, true);
+    DnsConfig dns = config.get().dns();
+    if (lastKnown.isEmpty() || !dns.allowStale()) {
+      return decoded(ask(Optional.empty(), question), this::fresh);
+    }
+    RoutedCall call = call(question);
+    var stale =
+        new StaleQuestion(
+            query,
+            question.token(),
+            destination,
+            StalenessPolicy.maxAge(dns),
+            waits -> router.toServer(waits ? call : call.withoutWaiting()));
+    return decoded(
+        lastKnown.get().answers().read(stale),
+        result -> result.age().isEmpty() ? fresh(result.answer()) : recalled(result.answer(), dns));
+  }
+
+  private Reply fresh(Bytes encoded) {
+    return new Reply(received(encoded), false, Set.of());
+  }
+
+  /// Several instances can have the same record, which stays as long as one of them is healthy.
+  private Reply recalled(Bytes encoded, DnsConfig dns) {
+    DnsMessage last = ASK.decodeResponse(encoded);
+    LocalInstances local = lastKnown.orElseThrow().local();
+    Set<Bytes> failing = new HashSet<>();
+    Set<Bytes> healthy = new HashSet<>();
+    for (LocalInstance instance : last.localInstances()) {
+      (local.fails(instance.id(), dns.onlyPassing()) ? failing : healthy)
+          .add(instance.recordData());
+    }
+    failing.removeAll(healthy);
+    return new Reply(last.message(), true, failing);
+  }
+
+  private <T, R> CompletableFuture<R> decoded(
+      CompletableFuture<T> response, Function<T, R> decoder) {
+    CompletableFuture<R> decoded = response.thenApply(decoder);
     var _ =
         decoded.whenComplete((_, _) -> {
           response.cancel(false);
@@ -86,7 +153,7 @@ public final class RemoteServers {
   }
 
   /// Whether a question has failed because the server does not know the agent's token.
-  public static boolean refusedToken(CompletableFuture<Bytes> response) {
+  public static boolean refusedToken(CompletableFuture<?> response) {
     return response.state() == Future.State.FAILED
         && RpcErrors.isUnknownToken(response.exceptionNow());
   }
@@ -141,11 +208,14 @@ public final class RemoteServers {
 
   /// Returns the encoded response of the call.
   CompletableFuture<Bytes> ask(Optional<String> datacenter, ForwardedQuestion question) {
-    RoutedCall routedCall =
-        new RoutedCall(
-            ASK.name(), ASK.encodeRequest(question), true, TIMEOUT, router.nanos(), _ -> true);
+    RoutedCall routedCall = call(question);
     return datacenter.isEmpty()
         ? router.toServer(routedCall)
         : router.toDatacenter(datacenter.get(), routedCall);
+  }
+
+  private RoutedCall call(ForwardedQuestion question) {
+    return new RoutedCall(
+        ASK.name(), ASK.encodeRequest(question), true, TIMEOUT, router.nanos(), _ -> true);
   }
 }

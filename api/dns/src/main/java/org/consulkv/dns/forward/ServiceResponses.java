@@ -1,5 +1,6 @@
 package org.consulkv.dns.forward;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -132,7 +133,10 @@ public final class ServiceResponses {
 
   static DnsMessage written(DnsResponse response, ForwardedQuestion asked) {
     return new DnsMessage(
-        response.written(asked.message(), ThreadLocalRandom.current()), response.restricted());
+        response.written(asked.message(), ThreadLocalRandom.current()),
+        response.restricted(),
+        0,
+        List.of());
   }
 
   private boolean mayOutlast(Entry entry, DnsConfig config) {

@@ -1,5 +1,6 @@
 package org.consulkv.dns.forward;
 
+import java.time.Duration;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.server.engine.log.QueryOptions;
 
@@ -10,6 +11,14 @@ public final class StalenessPolicy {
   /// Whether stale answers are allowed, and `max_stale` does not restrict them.
   static boolean allowsAnyAge(DnsConfig config) {
     return config.allowStale() && config.maxStale().compareTo(DnsConfig.DEFAULT.maxStale()) >= 0;
+  }
+
+  /// The age up to which a client agent may give a last known answer, if it may give stale ones.
+  static Duration maxAge(DnsConfig config) {
+    Duration cached = config.cacheMaxAge();
+    return cached.isPositive() && cached.compareTo(config.maxStale()) < 0
+        ? cached
+        : config.maxStale();
   }
 
   public static QueryOptions options(DnsConfig config) {

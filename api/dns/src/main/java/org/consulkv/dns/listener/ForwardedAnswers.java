@@ -4,16 +4,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.DnsConfig;
+import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
+import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Section;
@@ -49,6 +54,56 @@ final class ForwardedAnswers {
         completed ->
             responder.reply(
                 new ResponseBuilder(dns, true).answer(query, asked, completed), message));
+  }
+
+  /// Replies with the response to an earlier question for the same name. Recursors are asked as for
+  /// a new one.
+  void recall(
+      Zone zone,
+      DnsQuery query,
+      Record asked,
+      byte[] message,
+      RemoteServers.Reply last,
+      Responder responder) {
+    DnsConfig dns = zone.config();
+    var responses = new ResponseBuilder(dns, !dns.recursors().isEmpty(), true);
+    Message earlier;
+    try {
+      earlier = new Message(last.message().shared());
+    } catch (IOException | IllegalArgumentException _) {
+      responder.reply(responses.refusal(query, Rcode.SERVFAIL), message);
+      return;
+    }
+    Answer answer = readdressed(answer(earlier, asked), asked.getName(), last.failing());
+    boolean truncated = earlier.getHeader().getFlag(Flags.TC);
+    Consumer<Answer> reply =
+        complete -> {
+          DnsResponse response = responses.answer(query, asked, complete);
+          responder.reply(truncated ? response.truncated() : response, message);
+        };
+    List<Name> unresolved = mayBeIncomplete(zone, asked) ? answer.externalTargets(zone) : List.of();
+    if (unresolved.isEmpty()) {
+      reply.accept(answer);
+    } else {
+      aliases.complete(responder.caller(), dns, answer, unresolved, asked.getType(), reply);
+    }
+  }
+
+  /// Gives the records the spelling of the new question, and leaves out those of failing instances.
+  private static Answer readdressed(Answer earlier, Name name, Set<Bytes> failing) {
+    List<Answer.RecordGroup> choices = new ArrayList<>();
+    for (Answer.RecordGroup choice : earlier.choices()) {
+      if (!failing.contains(Bytes.owning(choice.records().getFirst().rdataToWireCanonical()))) {
+        List<Record> records =
+            choice.records().stream()
+                .map(record -> record.getName().equals(name) ? record.withName(name) : record)
+                .toList();
+        choices.add(new Answer.RecordGroup(records, choice.extras()));
+      }
+    }
+    int rcode =
+        choices.isEmpty() && !earlier.choices().isEmpty() ? Rcode.NXDOMAIN : earlier.rcode();
+    return new Answer(rcode, choices, earlier.order(), 0, earlier.authority(), earlier.extras());
   }
 
   /// Whether answers to this question may point to names that only the recursors can resolve.

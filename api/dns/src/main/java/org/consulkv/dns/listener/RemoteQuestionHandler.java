@@ -154,28 +154,37 @@ final class RemoteQuestionHandler implements QuestionHandler {
   }
 
   private void askServers(PendingQuestion asked) {
+    String destination = destination(asked);
     boolean waits =
         waiting.await(
             asked.responder().caller(),
-            destination(asked),
+            destination,
             () ->
                 source
                     .servers()
-                    .ask(Optional.empty(), asked.message(), asked.query().tcp(), asked.sender()),
+                    .askOrRecall(asked.query(), asked.message(), asked.sender(), destination),
             answer -> {
               if (RemoteServers.refusedToken(answer)) {
                 asked.reply(responses().unknownToken(asked.query()));
               } else if (answer.isCompletedExceptionally()) {
                 fail(asked);
-              } else if (!answer.join().isEmpty()) {
-                relay(answer.join(), asked);
               } else {
-                recursion.answer(
-                    zone, asked.query(), asked.name(), asked.message(), asked.responder());
+                reply(answer.join(), asked);
               }
             });
     if (!waits) {
       fail(asked);
+    }
+  }
+
+  private void reply(RemoteServers.Reply reply, PendingQuestion asked) {
+    if (reply.message().isEmpty()) {
+      recursion.answer(zone, asked.query(), asked.name(), asked.message(), asked.responder());
+    } else if (reply.lastKnown()) {
+      forwarded.recall(
+          zone, asked.query(), asked.record(), asked.message(), reply, asked.responder());
+    } else {
+      relay(reply.message(), asked);
     }
   }
 

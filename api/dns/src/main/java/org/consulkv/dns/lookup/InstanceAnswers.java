@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.consulkv.server.discovery.catalog.InstanceSet;
@@ -16,6 +18,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
@@ -37,9 +40,14 @@ final class InstanceAnswers {
   private final Zone zone;
   private final AliasResolver aliases;
   private final Record soa;
+  private final @Nullable Report report;
   private long metaBytes;
 
-  InstanceAnswers(Zone zone, AliasResolver aliases, Record soa) {
+  /// Receives the ID and the record of each instance on a node of this datacenter.
+  record Report(String node, BiConsumer<String, Record> listener) {}
+
+  InstanceAnswers(Zone zone, AliasResolver aliases, Record soa, @Nullable Report report) {
+    this.report = report;
     this.zone = zone;
     this.aliases = aliases;
     this.soa = soa;
@@ -51,8 +59,10 @@ final class InstanceAnswers {
       return Answer.nothing(Rcode.NXDOMAIN, soa, order);
     }
     boolean srv = question.type() == Type.SRV;
-    List<RecordGroup> choices =
-        srv ? services(instances, question, ttl) : addresses(instances, question, ttl);
+    List<RecordGroup> choices = choices(instances, question, ttl);
+    if (report != null) {
+      report(instances, question, report);
+    }
     if (choices.isEmpty()) {
       return Answer.nothing(Rcode.NOERROR, soa, order);
     }
@@ -60,6 +70,23 @@ final class InstanceAnswers {
     int most = alias ? 1 : srv ? 0 : zone.config().addressLimit();
     return new Answer(
         Rcode.NOERROR, choices, order, most, List.of(), List.of(), false, found.belowThreshold());
+  }
+
+  private List<RecordGroup> choices(List<Health> instances, Question question, long ttl) {
+    return question.type() == Type.SRV
+        ? services(instances, question, ttl)
+        : addresses(instances, question, ttl);
+  }
+
+  private void report(List<Health> instances, Question question, Report to) {
+    for (Health instance : instances) {
+      if (FoldedName.same(instance.node().name(), to.node())
+          && zone.isLocal(datacenter(instance.node()))) {
+        choices(List.of(instance), question, 0)
+            .forEach(choice ->
+                to.listener().accept(instance.service().id(), choice.records().getFirst()));
+      }
+    }
   }
 
   private List<RecordGroup> addresses(List<Health> instances, Question question, long ttl) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
@@ -23,6 +24,7 @@ import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Service;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
@@ -49,12 +51,25 @@ public final class Lookup {
   private final Zone zone;
   private final QueryExecutor queries;
   private final SOARecord soa;
+  private final InstanceAnswers.@Nullable Report report;
 
   /// @param serial the serial number in the zone's SOA record
   public Lookup(Zone zone, QueryExecutor queries, long serial) {
+    this(zone, queries, zone.soa(serial), null);
+  }
+
+  private Lookup(
+      Zone zone, QueryExecutor queries, SOARecord soa, InstanceAnswers.@Nullable Report report) {
     this.zone = zone;
     this.queries = queries;
-    soa = zone.soa(serial);
+    this.soa = soa;
+    this.report = report;
+  }
+
+  /// The same lookup, which also passes on the ID and the record of each instance on a node that it
+  /// finds.
+  public Lookup reporting(String node, BiConsumer<String, Record> listener) {
+    return new Lookup(zone, queries, soa, new InstanceAnswers.Report(node, listener));
   }
 
   /// Returns the answer; empty if the name is not in the agent's domains.
@@ -154,7 +169,7 @@ public final class Lookup {
 
   private Answer about(
       CatalogReader catalogReader, ParsedName subject, Question question, AliasResolver aliases) {
-    var instances = new InstanceAnswers(zone, aliases, soa);
+    var instances = new InstanceAnswers(zone, aliases, soa, report);
     return switch (subject) {
       case Apex _, Unknown _ -> missing();
       case OfNode(var _, var datacenter) when isElsewhere(datacenter) -> missing();

@@ -112,7 +112,7 @@ public record DnsQuery(
   /// The maximum length of the response. Every client accepts 512 bytes.
   ///
   /// @see "RFC 6891, 6.2.3"
-  int mostBytes() {
+  public int mostBytes() {
     if (tcp) {
       return DnsLimits.MESSAGE_BYTES;
     }

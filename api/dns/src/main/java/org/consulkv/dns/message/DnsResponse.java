@@ -12,6 +12,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.message.ResponsePartsCodec.GroupParts;
 import org.consulkv.dns.message.ResponsePartsCodec.ResponseParts;
+import org.xbill.DNS.Flags;
 
 /// A response that is encoded once, and written any number of times, each time with the id of
 /// another query and in another order.
@@ -95,6 +96,11 @@ public final class DnsResponse {
   /// The options of its OPT record; none without one.
   byte[] options() {
     return Arrays.copyOfRange(opt, Math.min(OPT_HEADER, opt.length), opt.length);
+  }
+
+  /// The same response with the flag that makes a client ask again over TCP.
+  public DnsResponse truncated() {
+    return with(DnsQuery.bit(Flags.TC), question, opt);
   }
 
   /// Encodes the response for another agent, which then writes it for its clients.

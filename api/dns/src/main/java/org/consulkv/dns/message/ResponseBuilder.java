@@ -22,7 +22,8 @@ import org.xbill.DNS.Type;
 ///
 /// @param config limits, compression, and whether truncation is flagged
 /// @param recursion whether recursors are available, which every response announces
-public record ResponseBuilder(DnsConfig config, boolean recursion) {
+/// @param lastKnown whether answers are marked as stale
+public record ResponseBuilder(DnsConfig config, boolean recursion, boolean lastKnown) {
   private static final byte[] NOTHING = {};
 
   /// The Extended DNS Error "Other" (RFC 8914, 4.1), which may accompany a successful answer.
@@ -30,6 +31,10 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
       new ExtendedErrorCodeOption(
               ExtendedErrorCodeOption.OTHER, "service is below its health threshold")
           .toWire();
+
+  public ResponseBuilder(DnsConfig config, boolean recursion) {
+    this(config, recursion, false);
+  }
 
   /// An authoritative answer. SRV records come with node metadata only if the whole answer fits, so
   /// that metadata never displaces instances or their addresses.
@@ -46,7 +51,8 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
     return encode(query, question, answer.withoutNodeMeta());
   }
 
-  private DnsResponse encode(DnsQuery query, Record question, Answer answer) {
+  private DnsResponse encode(DnsQuery query, Record question, Answer found) {
+    Answer answer = lastKnown ? StaleAnswers.withShortTtl(found) : found;
     boolean far = query.mostBytes() > EncodedRecord.POINTER_REACH;
     Name name = config.compression() ? question.getName() : Name.root;
     EncodedRecordGroup[] choices =
@@ -58,7 +64,10 @@ public record ResponseBuilder(DnsConfig config, boolean recursion) {
         new DnsResponse.Content(
             flags(query, answer.rcode()) | DnsQuery.bit(Flags.AA),
             bytes(question),
-            opt(query, answer.order() == Order.NEAREST, extendedError(answer)),
+            opt(
+                query,
+                answer.order() == Order.NEAREST,
+                lastKnown ? StaleAnswers.option(answer) : extendedError(answer)),
             choices,
             answer.order() == Order.ANY,
             new DnsResponse.Limits(

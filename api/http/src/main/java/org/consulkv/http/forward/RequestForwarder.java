@@ -18,6 +18,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.node.cache.CacheLimits;
+import org.consulkv.node.outage.LastKnown;
 import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
@@ -57,6 +58,7 @@ public final class RequestForwarder implements Forwarder {
   private final ReadYourWrites readYourWrites;
   private final StreamingForwarder streams;
   private final CachingForwarder caching;
+  private final Optional<LastKnown> lastKnown;
 
   /// @param server empty on a client agent
   /// @param mayBlock runs blocking work
@@ -65,7 +67,9 @@ public final class RequestForwarder implements Forwarder {
       Optional<Server> server,
       ForwardTimeouts timeouts,
       CacheConfig cache,
+      Optional<LastKnown> lastKnown,
       Executor mayBlock) {
+    this.lastKnown = lastKnown;
     this.router = router;
     replica = server.map(Server::replica);
     this.timeouts = timeouts;
@@ -165,18 +169,36 @@ public final class RequestForwarder implements Forwarder {
       streams.send(request, destination, request(request, false));
       return;
     }
-    Runnable uncached =
-        () ->
-            relayed(
-                request,
-                inTurn(request, routedCall(request, false, request.startNanos()), sender),
-                relayFrom(destination),
-                null);
+    Runnable uncached = () -> sendUncached(request, destination, sender);
     if (caching.handles(request) && !isForeignToken(request)) {
       relayed(request, caching.forward(request, sender), CachingForwarder::relay, uncached);
     } else {
       uncached.run();
     }
+  }
+
+  private void sendUncached(
+      ApiRequest request,
+      Destination destination,
+      Function<RoutedCall, CompletableFuture<Bytes>> sender) {
+    RoutedCall call = routedCall(request, false, request.startNanos());
+    Optional<ForwardedStaleRead> stale =
+        lastKnown.isEmpty() ? Optional.empty() : ForwardedStaleRead.of(request, call, sender);
+    if (stale.isEmpty()) {
+      relayed(request, inTurn(request, call, sender), relayFrom(destination), null);
+      return;
+    }
+    LastKnown known = lastKnown.orElseThrow();
+    relayed(
+        request,
+        known.answers().read(stale.get()),
+        (_, result) ->
+            result
+                .age()
+                .ifPresentOrElse(
+                    age -> request.send(stale.get().lastKnown(result.answer(), age, known.local())),
+                    () -> relayFrom(destination).send(request, result.answer())),
+        null);
   }
 
   private <T> CompletableFuture<T> inTurn(

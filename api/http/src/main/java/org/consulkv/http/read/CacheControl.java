@@ -35,7 +35,7 @@ public record CacheControl(
   }
 
   /// The oldest acceptable response if no newer one is available; negative if none is acceptable.
-  Duration oldest() {
+  public Duration oldest() {
     if (!mustRevalidate && maxAge.isEmpty()) {
       return FOREVER;
     }

@@ -61,6 +61,11 @@ public final class ReadHandler {
   /// @throws org.consulkv.server.engine.error.ApiException if a parameter is malformed, or two
   ///   contradict each other
   public ReadOptions options(ApiRequest request) {
+    return requestedOptions(request);
+  }
+
+  /// As [#options], for a request that another agent answers.
+  public static ReadOptions requestedOptions(ApiRequest request) {
     ReadOptions requested = ReadOptions.of(request);
     Duration maxStale =
         requested.consistency() == Consistency.DEFAULT ? maxStaleByDefault(request) : null;

@@ -62,11 +62,14 @@ public enum HeapShare {
   /// Responses to forwarded requests with `?cached`.
   AGENT_CACHE(Scope.AGENT, 256, 32, 64),
 
+  /// The last answers of servers to DNS questions and stale reads that have no view.
+  LAST_ANSWERS(Scope.AGENT, 2048, 32, 64),
+
   /// The settings of proxies as Consul's agents sent them.
   PROXIES(Scope.AGENT, 512, 0, 64),
 
   /// Encoded DNS responses of all event loops.
-  DNS_ANSWERS(Scope.AGENT, 256, 32, 64),
+  DNS_ANSWERS(Scope.AGENT, 256, 0, 64),
 
   /// Responses to the DNS questions that the agent has forwarded.
   DNS_AGENT_CACHE(Scope.AGENT, 512, 32, 64),

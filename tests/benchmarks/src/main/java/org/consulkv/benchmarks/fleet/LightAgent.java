@@ -70,7 +70,7 @@ final class LightAgent implements AutoCloseable {
     var dependencies =
         new AgentDependencies(identity, new NoLog(), this::load, new SystemClock(), timers, random);
     agent = RunningAgent.startEmbedded(load(), dependencies, network);
-    dns = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns);
+    dns = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns, agent.lastKnown());
     key = new Watch(agent, "/v1/kv/" + Fleet.KEY, timers, failures);
     instances = loadBalancer ? new Watch(agent, Fleet.INSTANCES, timers, failures) : null;
     timers.after(Duration.ofNanos(random.below(INTERVAL.toNanos())), this::tick);

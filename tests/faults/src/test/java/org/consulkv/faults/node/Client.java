@@ -64,6 +64,10 @@ public final class Client implements AutoCloseable {
     return send(request(path, timeout).PUT(BodyPublishers.ofString(body, UTF_8)).build());
   }
 
+  public Answer post(String path, String body) {
+    return send(request(path, TIMEOUT).POST(BodyPublishers.ofString(body, UTF_8)).build());
+  }
+
   public Answer delete(String path) {
     return send(request(path, TIMEOUT).DELETE().build());
   }

@@ -1,0 +1,125 @@
+package org.consulkv.node.outage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.file.FileErrors;
+import org.consulkv.node.outage.LastKnownCodec.SavedAnswer;
+import org.consulkv.node.outage.LastKnownCodec.SavedHeader;
+import org.consulkv.node.outage.LastKnownCodec.SavedPart;
+import org.consulkv.node.outage.LastKnownCodec.SavedToken;
+import org.consulkv.ports.Clock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides what of the last known answers reaches the disk, and restores it at the next start.
+///
+/// Threading: guarded by its own lock; methods block.
+final class SavedAnswers {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.last_known");
+
+  /// A clock that is further behind the file cannot tell the age of answers or the expiry of
+  /// tokens.
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
+  private final LastKnownFile file;
+  private final String datacenter;
+  private final String nodeId;
+  private final List<Bytes> keyPrefixes;
+  private final TokenLifetimes tokens;
+  private final LastAnswers answers;
+  private final Clock clock;
+
+  /// The time since the file that is being read was written; null before its header.
+  private @Nullable Duration elapsed;
+
+  private List<Bytes> savedTokens = List.of();
+  private boolean outdated;
+
+  SavedAnswers(
+      LastKnownFile file,
+      String datacenter,
+      String nodeId,
+      List<String> keyPrefixes,
+      TokenLifetimes tokens,
+      LastAnswers answers,
+      Clock clock) {
+    this.file = file;
+    this.datacenter = datacenter;
+    this.nodeId = nodeId;
+    this.keyPrefixes = keyPrefixes.stream().map(Bytes::utf8).toList();
+    this.tokens = tokens;
+    this.answers = answers;
+    this.clock = clock;
+  }
+
+  /// Reads the file. One that cannot be used is ignored, and replaced by the next [#save].
+  synchronized void restore() {
+    outdated = Files.exists(file.path());
+    try {
+      file.read(this::restore);
+    } catch (IOException e) {
+      ignore(FileErrors.describe(e));
+    }
+  }
+
+  private boolean restore(SavedPart part) {
+    Duration since = elapsed;
+    if (since == null) {
+      return part.header().filter(this::accept).isPresent();
+    }
+    part.token().ifPresent(token -> tokens.restore(token, since));
+    part.answer().filter(this::maySave).ifPresent(answer -> answers.restore(answer, since));
+    return true;
+  }
+
+  private boolean accept(SavedHeader header) {
+    Duration since = Duration.between(header.writtenAt(), clock.now());
+    if (!header.datacenter().equals(datacenter) || !header.nodeId().equals(nodeId)) {
+      ignore("they belong to another node or datacenter");
+    } else if (since.plus(CLOCK_TOLERANCE).isNegative()) {
+      ignore("the clock is behind the time at which they were saved");
+    } else {
+      elapsed = since.isNegative() ? Duration.ZERO : since;
+    }
+    return elapsed != null;
+  }
+
+  private void ignore(String reason) {
+    LOG.atWarn()
+        .addKeyValue("file", file.path())
+        .addKeyValue("error", reason)
+        .log("ignoring the saved last known answers");
+  }
+
+  private boolean maySave(SavedAnswer answer) {
+    return !answer.aboutKeys() || keyPrefixes.stream().anyMatch(answer.keyPrefix()::startsWith);
+  }
+
+  /// Writes the file if anything has changed.
+  synchronized void save() throws IOException {
+    List<SavedToken> valid = tokens.save();
+    List<Bytes> hashes = valid.stream().map(SavedToken::hash).sorted().toList();
+    outdated |= answers.takeChanged() || !hashes.equals(savedTokens);
+    if (!outdated) {
+      return;
+    }
+    List<SavedPart> parts = new ArrayList<>();
+    var header = new SavedHeader(datacenter, nodeId, clock.now());
+    parts.add(new SavedPart(Optional.of(header), Optional.empty(), Optional.empty()));
+    valid.forEach(
+        token -> parts.add(new SavedPart(Optional.empty(), Optional.of(token), Optional.empty())));
+    answers.save().stream()
+        .filter(this::maySave)
+        .forEach(answer ->
+            parts.add(new SavedPart(Optional.empty(), Optional.empty(), Optional.of(answer))));
+    file.write(parts.iterator());
+    savedTokens = hashes;
+    outdated = false;
+  }
+}
