@@ -115,6 +115,14 @@ groups:
           summary: So much fails at once that the leader holds back its automatic removal.
           guide: docs/guides/monitoring.md#consulremovalbrakeholds
 
+      - alert: ConsulBelowHealthThreshold
+        expr: max by (job, kind) (consul_health_below_threshold) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Lookups return failing instances or keys, because too few pass.
+          guide: docs/guides/monitoring.md#consulbelowhealththreshold
+
       - alert: ConsulMemoryNearlyFull
         expr: consul_state_store_bytes / consul_state_store_capacity_bytes > 0.8
         for: 5m

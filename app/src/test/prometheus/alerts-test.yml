@@ -335,6 +335,20 @@ tests:
               summary: A server has damaged data, and cannot repair itself.
               guide: docs/guides/monitoring.md#consulserverdamaged
 
+  - name: a service below its threshold for a moment, and then lastingly
+    interval: 1m
+    input_series:
+      - { series: 'consul_health_below_threshold{job="consul-kv",instance="a",kind="service"}', values: 0 1 0x2 2x5 }
+    alert_rule_test:
+      - { alertname: ConsulBelowHealthThreshold, eval_time: 1m, exp_alerts: [] }
+      - alertname: ConsulBelowHealthThreshold
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: consul-kv, kind: service }
+            exp_annotations:
+              summary: Lookups return failing instances or keys, because too few pass.
+              guide: docs/guides/monitoring.md#consulbelowhealththreshold
+
   - name: an awaited voter for a moment, and then lastingly
     interval: 1m
     input_series:

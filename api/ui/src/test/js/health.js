@@ -20,6 +20,19 @@ export function healthTests() {
     await gone(page.locator(".problems"), "billing");
   });
 
+  browserTest("names a service below its health threshold on the first page", async (page) => {
+    await page.goto("");
+    await agent.put("catalog/register", {
+      Node: "fragile-1",
+      Address: "10.0.9.1",
+      Service: { Service: "fragile" },
+      Check: { Name: "Readiness", ServiceID: "fragile", Status: "critical" },
+    });
+    await see(page, "0 of 1 instances of fragile pass. The threshold is 50%.");
+    await agent.put("catalog/deregister", { Node: "fragile-1" });
+    await gone(page, "Lookups ignore failing checks");
+  });
+
   browserTest("names a failing key on the first page", async (page) => {
     await page.goto("");
     await agent.put("kv/failing/b?check=server-1/absent", "b");

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 export const MANAGEMENT = randomUUID();
 export const TIMEOUT_MILLIS = 90_000;
 export const REPOSITORY = fileURLToPath(new URL("../../../../../..", import.meta.url));
+const THRESHOLDS = 'health_thresholds { services { fragile = "50%" } }';
 
 /** Waits until the condition returns something true without throwing. */
 export async function until(what, condition) {
@@ -33,7 +34,7 @@ export class Agent {
   #process;
   #reservation;
 
-  async start(flags = ["-dev", "-node=server-1"]) {
+  async start(flags = ["-dev", "-node=server-1", "-hcl", THRESHOLDS]) {
     this.#reservation = spawn("python3", [`${REPOSITORY}tests/testkit/ports.py`]);
     this.#reservation.stderr.pipe(process.stderr);
     const signal = AbortSignal.timeout(TIMEOUT_MILLIS);

@@ -325,6 +325,7 @@ class HealthThresholdTest {
           .contains(
               "{\"KeyPrefix\":\"stream/\",\"Passing\":0,\"Total\":1,\"ThresholdPercent\":50}");
       assertThat(both.east.metric("health_below_threshold{kind=\"key_prefix\"")).isPositive();
+      assertThat(both.inside.consul("health")).contains("failing keys below \"stream/\": 0 of 1");
 
       maintain("streamed", "n1");
 
@@ -354,6 +355,9 @@ class HealthThresholdTest {
         .contains("{\"Service\":\"t-lost\",\"Passing\":0,\"Total\":1,\"ThresholdPercent\":50}")
         .doesNotContain("t-half");
     assertThat(both.east.metric(metric)).isEqualTo(before + 1);
+    assertThat(both.inside.consul("health", "t-lost"))
+        .contains("failing instances of t-lost: 0 of 1 pass, and the health threshold is 50%");
+    assertThat(both.inside.consul("health", "t-half")).doesNotContain("threshold");
   }
 
   @Test

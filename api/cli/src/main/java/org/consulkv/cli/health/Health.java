@@ -2,6 +2,7 @@ package org.consulkv.cli.health;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
@@ -59,7 +60,8 @@ public final class Health extends ClientCommand {
 
         Without SERVICE, each key that has checks counts as the check key:NAME.
         "consul kv health" has the details of keys.
-        Standard error names what the removal brake keeps from being removed.
+        Standard error names what is below its health threshold, and what the removal
+        brake keeps from being removed.
 
         The exit status is 0 if all checks pass, 2 if the worst is a warning, 3 if one
         is critical, and 1 for an error, such as a service without instances.
@@ -101,13 +103,20 @@ public final class Health extends ClientCommand {
         isJson()
             ? JsonWriter.indented(report.shown(), "    ")
             : Color.report(report.text(), terminal));
-    brakeHolds(report, client, service).forEach(terminal::error);
+    notices(report, client, service).forEach(terminal::error);
     return report.worst().exitCode();
   }
 
-  /// Only something critical can be held back.
-  private static List<String> brakeHolds(HealthReport report, Client client, String service) {
-    return report.worst() == Severity.CRITICAL ? BrakeHolds.read(client, service) : List.of();
+  /// Only something that fails can be below a threshold, and only something critical held back.
+  private static List<String> notices(HealthReport report, Client client, String service) {
+    List<String> lines = new ArrayList<>();
+    if (report.worst() != Severity.PASSING) {
+      lines.addAll(BelowThreshold.read(client, service));
+    }
+    if (report.worst() == Severity.CRITICAL) {
+      lines.addAll(BrakeHolds.read(client, service));
+    }
+    return lines;
   }
 
   /// @param elements checks, or instances with their checks
@@ -171,16 +180,16 @@ public final class Health extends ClientCommand {
   /// Runs until it is interrupted.
   private int follow(Result first, Client client, String service, Terminal terminal) {
     String printed = "";
-    List<String> printedHolds = List.of();
+    List<String> printedNotices = List.of();
     try {
       for (Result result = first; ; result = next(result, client, service, terminal)) {
         HealthReport report = report(result, service);
         String json = JsonWriter.compact(report.shown());
         String content = result.isEmpty() + json + (isJson() ? "" : report.summary());
-        List<String> holds = brakeHolds(report, client, service);
-        if (!holds.equals(printedHolds)) {
-          holds.forEach(terminal::error);
-          printedHolds = holds;
+        List<String> notices = notices(report, client, service);
+        if (!notices.equals(printedNotices)) {
+          notices.forEach(terminal::error);
+          printedNotices = notices;
         }
         if (content.equals(printed)) {
           continue;

@@ -14,6 +14,7 @@ import { furtherKeys, keyItem, watchKeys } from "./failing-keys.js";
 import { READ_CATALOG } from "./health.js";
 import { brakeNotice } from "./removal-brake.js";
 import { CONDITIONS, rank, watchSummary } from "./summary.js";
+import { thresholdNotice } from "./thresholds.js";
 
 /** @import { KeyRow, KeySummary } from "./failing-keys.js" */
 /** @import { NodeRow, Row, ServiceRow, Summary } from "./summary-types.js" */
@@ -43,7 +44,8 @@ export default class OverviewPage extends View {
     const keys = watchKeys(this);
     /** @param {Summary} catalog */
     const show = (catalog) => overview(catalog, keys);
-    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${brakeNotice(this)} ${loaded(summary, show)}`;
+    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${thresholdNotice(this)} ${brakeNotice(this)}
+    ${loaded(summary, show)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);
