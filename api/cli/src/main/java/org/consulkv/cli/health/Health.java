@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -120,16 +121,18 @@ public final class Health extends ClientCommand {
   }
 
   /// @param elements checks, or instances with their checks
+  /// @param omitted the number of further checks, all of which pass
   private record Result(
-      List<JsonObject> elements, String index, boolean filtered, CheckedKeys keys) {
+      List<JsonObject> elements, long omitted, String index, boolean filtered, CheckedKeys keys) {
     /// Passing keys alone do not show that all is well.
     boolean isEmpty() {
-      return elements.isEmpty() && !keys.anyFails();
+      return elements.isEmpty() && omitted == 0 && !keys.anyFails();
     }
 
-    static Result of(Response response, CheckedKeys keys) {
+    static Result of(Response response, List<JsonObject> elements, long omitted, CheckedKeys keys) {
       return new Result(
-          JsonObject.objectsOf(response.json()),
+          elements,
+          omitted,
           response.header("X-Consul-Index"),
           response.header("X-Consul-Results-Filtered-By-Acls").equals("true") || keys.filtered(),
           keys);
@@ -140,22 +143,36 @@ public final class Health extends ClientCommand {
   private Result read(Client client, String service) {
     CheckedKeys keys =
         service.isEmpty() ? CheckedKeys.read(client, all.isOn(), "") : CheckedKeys.NONE;
-    return Result.of(request(client, service).sendOk(), keys);
+    return readChecks(client, service, UnaryOperator.identity(), keys);
   }
 
   private Result awaitChange(Result last, Client client, String service) {
-    Request checks = request(client, service);
     if (last.keys().index().isEmpty()) {
-      return Result.of(
-          checks.param("index", last.index()).param("wait", "1m").sendOk(), CheckedKeys.NONE);
+      UnaryOperator<Request> blocking = it -> it.param("index", last.index()).param("wait", "1m");
+      return readChecks(client, service, blocking, CheckedKeys.NONE);
     }
     CheckedKeys keys = CheckedKeys.read(client, all.isOn(), last.keys().index());
-    return Result.of(checks.sendOk(), keys);
+    return readChecks(client, service, UnaryOperator.identity(), keys);
   }
 
-  private static Request request(Client client, String service) {
+  /// Lets the server count the passing checks of a whole datacenter, which may be millions.
+  private Result readChecks(
+      Client client, String service, UnaryOperator<Request> options, CheckedKeys keys) {
+    if (service.isEmpty() && !all.isOn()) {
+      try (Response response = options.apply(client.get("/v1/internal/ui/checks")).send()) {
+        if (response.status() == 200 && response.json() instanceof JsonObject found) {
+          return Result.of(response, found.objects("Checks"), found.number("Omitted"), keys);
+        }
+        // Consul and release 1.0 answer 404, and a blocked endpoint 403.
+        if (response.status() != 404 && response.status() != 403) {
+          throw response.unexpected();
+        }
+      }
+    }
     String path = service.isEmpty() ? "state/any" : "service/" + PercentEncoding.segment(service);
-    return client.get("/v1/health/" + path).param("details", "");
+    Response response =
+        options.apply(client.get("/v1/health/" + path).param("details", "")).sendOk();
+    return Result.of(response, JsonObject.objectsOf(response.json()), 0, keys);
   }
 
   /// Every cluster has checks, so an empty list does not mean that all is well.
@@ -174,7 +191,7 @@ public final class Health extends ClientCommand {
         service.isEmpty()
             ? result.elements()
             : result.elements().stream().flatMap(it -> it.objects("Checks").stream()).toList();
-    return new HealthReport(checks, result.keys(), all.isOn(), clock.get());
+    return new HealthReport(checks, result.omitted(), result.keys(), all.isOn(), clock.get());
   }
 
   /// Runs until it is interrupted.

@@ -21,14 +21,18 @@ final class HealthReport {
               .thenComparing(check -> check.text("Node"))
               .thenComparing(check -> check.text("CheckID"))
               .thenComparing(check -> check.text("Key")));
+  private final long omitted;
   private final CheckedKeys keys;
   private final boolean showsAll;
   private final Instant now;
 
   /// @param checks may repeat a check, as the instances on one node do
-  HealthReport(List<JsonObject> checks, CheckedKeys keys, boolean showsAll, Instant now) {
+  /// @param omitted the number of further checks, all of which pass
+  HealthReport(
+      List<JsonObject> checks, long omitted, CheckedKeys keys, boolean showsAll, Instant now) {
     this.checks.addAll(checks);
     this.checks.addAll(keys.named());
+    this.omitted = omitted;
     this.keys = keys;
     this.showsAll = showsAll;
     this.now = now;
@@ -61,7 +65,7 @@ final class HealthReport {
     for (Severity one : Severity.values()) {
       long count =
           checks.stream().filter(check -> severity(check) == one).count() + keys.unnamed(one);
-      counts.add(count + " " + one.text());
+      counts.add(count + (one == Severity.PASSING ? omitted : 0) + " " + one.text());
     }
     return String.join(", ", counts);
   }

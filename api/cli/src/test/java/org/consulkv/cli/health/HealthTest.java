@@ -122,6 +122,14 @@ class HealthTest {
   }
 
   @Test
+  void addsThePassingChecksThatTheServerHasOnlyCounted() {
+    agent.on("GET /v1/internal/ui/checks", 200, "{\"Checks\":[],\"Omitted\":1000000}");
+
+    assertThat(run()).isZero();
+    assertThat(out.toString(UTF_8)).isEqualTo("0 critical, 0 warning, 1000000 passing\n");
+  }
+
+  @Test
   void showsChecksIfTheEndpointOfKeysIsBlocked() {
     agent.on(ALL, 200, list(check("a", "warning", "11:00:00", false))).on(KEYS, 403, "blocked");
 

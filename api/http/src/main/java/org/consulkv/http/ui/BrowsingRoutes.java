@@ -20,6 +20,7 @@ import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.overview.HealthSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
 import org.consulkv.server.discovery.overview.RuleReports;
+import org.consulkv.server.discovery.overview.TroubledChecks;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
@@ -34,6 +35,7 @@ import org.consulkv.state.kv.Key;
 /// explains ACL rules. Consul does not have them.
 public final class BrowsingRoutes {
   private static final ResponseFormat<HealthSummary> HEALTH = new Compact<>(HealthSummary.JSON);
+  private static final ResponseFormat<TroubledChecks> CHECKS = new Compact<>(TroubledChecks.JSON);
   private static final ResponseFormat<KeyHealthSummary.Page> KEY_HEALTH =
       new Compact<>(KeyHealthSummary.Page.JSON);
   private static final ResponseFormat<FolderPage.Rows> FOLDER = new Compact<>(FolderPage.Rows.JSON);
@@ -75,6 +77,11 @@ public final class BrowsingRoutes {
         .onBlockingGet(Guard.FILTERED, this::health)
         .describe("uiReadHealth", "Summarize the health of nodes and services", ApiType.OBJECT)
         .takes(Parameter.FAILING_NODES);
+    routes
+        .at("/v1/internal/ui/checks")
+        .onBlockingGet(
+            Guard.FILTERED, request -> reading.answer(request, new TroubledChecks.Find(), CHECKS))
+        .describe("uiListChecks", "List the checks that fail or are flapping", ApiType.OBJECT);
     // Named so that an entry of block_endpoints for folders also hides these keys.
     routes
         .at("/v1/internal/ui/folder-health")

@@ -90,6 +90,7 @@ final class CatalogLookups implements AutoCloseable {
     kinds.put("usage", new Kind(ofAny, get("/v1/operator/usage")));
     kinds.put("metrics", new Kind(ofAny, get("/v1/agent/metrics?format=prometheus")));
     kinds.put("overview of the web interface", new Kind(ofAny, get(MillionInstances.OVERVIEW)));
+    kinds.put("consul health", new Kind(ofAny, get("/v1/internal/ui/checks")));
     return kinds;
   }
 
