@@ -22,6 +22,7 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.node.view.Views;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -45,6 +46,11 @@ public interface Agent extends AutoCloseable {
   /// Keeps answers for the time in which no server answers; empty for a server, and without
   /// `last_known.enabled`.
   default Optional<LastKnown> lastKnown() {
+    return Optional.empty();
+  }
+
+  /// The copies of services and keys from which a client agent answers; empty for a server.
+  default Optional<Views> views() {
     return Optional.empty();
   }
 

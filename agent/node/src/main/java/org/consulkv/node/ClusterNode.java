@@ -1,6 +1,7 @@
 package org.consulkv.node;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,10 +9,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.LastKnownConfig;
+import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.acl.ReplicationRpc;
 import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cache.CacheLimits;
 import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
@@ -35,6 +39,7 @@ import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.query.RemoteQueryClient;
 import org.consulkv.node.query.RemoteQueryHandler;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.node.router.Router.RouterConfig;
@@ -51,6 +56,11 @@ import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.AutoEncryptClient;
 import org.consulkv.node.tls.AutoEncryptHandler;
 import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.node.view.LastKnownPolicy;
+import org.consulkv.node.view.Servers;
+import org.consulkv.node.view.ViewContext;
+import org.consulkv.node.view.ViewRpcHandler;
+import org.consulkv.node.view.Views;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -71,6 +81,7 @@ import org.jspecify.annotations.Nullable;
 /// @param catalog accesses the catalog, locally or through a server
 /// @param aliases watches the checks of other nodes
 /// @param keyChecks gets the own checks of keys that this agent runs, and stores their results
+/// @param views empty for a server
 /// @param tokens the tokens that this agent uses for its own calls
 record ClusterNode(
     @Nullable ServerNode serverNode,
@@ -82,6 +93,7 @@ record ClusterNode(
     CatalogClient catalog,
     CatalogCheckSource aliases,
     KeyCheckClient.OfNode keyChecks,
+    Optional<Views> views,
     ReloadableConfig reloadable,
     AgentTokens tokens)
     implements AutoCloseable {
@@ -146,6 +158,8 @@ record ClusterNode(
     new CatalogRpcHandler(server, catalog).addTo(node.rpcMethods());
     RemovalClient.addMethod(node.rpcMethods(), server, router);
     server.configureRemovalBrake(config.removalBrake());
+    new ViewRpcHandler(server, node.rpcMethods().audit(), dependencies.timers(), CallWorkers::of)
+        .addTo(node.rpcMethods());
     keyChecks.addTo(node.rpcMethods());
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
@@ -171,6 +185,7 @@ record ClusterNode(
             dependencies.timers(),
             dependencies.randomSource()),
         keyChecks,
+        Optional.empty(),
         reloadable,
         tokens);
   }
@@ -209,8 +224,31 @@ record ClusterNode(
         new RemoteCatalogClient(router, tokens::agent, keyChecks.writer()),
         new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
         keyChecks,
+        Optional.of(views(config, dependencies, Servers.of(router, cluster::size), metrics)),
         reloadable,
         tokens);
+  }
+
+  private static Views views(
+      AgentConfig config, AgentDependencies dependencies, Servers servers, Metrics metrics) {
+    var context =
+        new ViewContext(
+            servers,
+            dependencies.clock(),
+            dependencies.timers(),
+            dependencies.randomSource(),
+            CallWorkers::execute,
+            CacheLimits.of(config.cache(), HeapShare.VIEWS),
+            CacheCounters.of(metrics),
+            metrics.counter(CounterMetric.VIEWS_RESETS),
+            metrics.counter(CounterMetric.VIEWS_RECEIVED));
+    LastKnownConfig lastKnown = config.lastKnown();
+    LastKnownPolicy policy =
+        LastKnownPolicy.of(lastKnown.enabled() ? lastKnown.maxAge() : Duration.ZERO, config.acl());
+    var views = new Views(context, () -> policy);
+    metrics.gauge(GaugeMetric.VIEWS_BYTES, views::bytes);
+    metrics.gauge(GaugeMetric.VIEWS_COUNT, views::size);
+    return views;
   }
 
   private static Router router(
@@ -330,6 +368,7 @@ record ClusterNode(
 
   @Override
   public void close() {
+    views.ifPresent(Views::close);
     router.close();
     if (serverNode != null) {
       serverNode.close();

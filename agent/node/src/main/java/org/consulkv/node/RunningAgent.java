@@ -44,6 +44,7 @@ import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.node.view.Views;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
@@ -290,6 +291,11 @@ public final class RunningAgent implements Agent {
   @Override
   public Optional<Server> server() {
     return node.server();
+  }
+
+  @Override
+  public Optional<Views> views() {
+    return node.views();
   }
 
   @Override

@@ -77,6 +77,7 @@ import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.router.ReadYourWrites;
+import org.consulkv.node.view.ViewReads;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -231,18 +232,29 @@ public final class HttpServer implements AutoCloseable {
             .server()
             .map(server -> server.gateway().with(access))
             .orElseGet(() -> Gateway.ofClientAgent(config.datacenter(), access));
+    Optional<ViewReads> views =
+        agent
+            .views()
+            .map(all ->
+                new ViewReads(all, QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests()));
     ReadHandler reading =
         new ReadHandler(
             () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
             new SystemRandomSource(),
             config.defaultWait(),
             config.maxWait(),
-            agent.metrics().counter(CounterMetric.RPC_QUERY));
+            agent.metrics().counter(CounterMetric.RPC_QUERY),
+            views);
     agent
         .metrics()
         .gauge(
             GaugeMetric.RPC_QUERIES_BLOCKING,
-            () -> agent.server().map(Server::waitingQueries).orElse(0));
+            () ->
+                agent
+                    .server()
+                    .map(Server::waitingQueries)
+                    .or(() -> views.map(ViewReads::waiting))
+                    .orElse(0));
     return new ApiDispatcher(
         new Api(config, gateway, forwarder, access, agent.server().map(Server::capabilities)),
         routes(agent, config, reading, mayBlock),

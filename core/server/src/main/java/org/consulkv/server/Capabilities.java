@@ -7,6 +7,7 @@ import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.removal.Removals;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.kv.LockDelays;
 import org.consulkv.server.keyvalue.kv.SyncProposer;
@@ -35,4 +36,5 @@ public record Capabilities(
     SnapshotOperations snapshots,
     RaftOperations raft,
     Autopilot autopilot,
-    AutopilotConfigStore autopilotConfig) {}
+    AutopilotConfigStore autopilotConfig,
+    ViewHistory views) {}

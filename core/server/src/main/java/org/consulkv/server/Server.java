@@ -52,6 +52,7 @@ import org.consulkv.server.engine.log.StateUpgrade;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.keycheck.ServerProbes;
 import org.consulkv.server.keyvalue.kv.KvMaintenance;
@@ -293,7 +294,8 @@ public final class Server implements AutoCloseable {
             snapshots,
             raft,
             autopilot,
-            autopilotConfig);
+            autopilotConfig,
+            new ViewHistory(HeapShare.VIEWS::bytes));
   }
 
   /// Starts a server without other agents.

@@ -1,5 +1,6 @@
 package org.consulkv.state;
 
+import java.util.List;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RowMeter;
 
@@ -15,6 +16,8 @@ public final class Snapshot extends StateView {
   /// Index of the empty store. Queries report at least 1, so the first change must have a greater
   /// index.
   private static final long FIRST_INDEX = 1;
+
+  private static final Schema NO_TABLES = new Schema(List.of());
 
   /// The trees of a table, one for each index, and the index of the last change.
   static final class TableState {
@@ -53,6 +56,11 @@ public final class Snapshot extends StateView {
       tables[t] = new TableState(0, emptyTrees(schema.tables().get(t)));
     }
     return new Snapshot(schema, StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, tables);
+  }
+
+  /// A state for queries on other data, which use it only to count the rows that they visit.
+  public static Snapshot withoutTables(long index) {
+    return new Snapshot(NO_TABLES, StateVersion.FIRST, index, FIRST_INDEX, new TableState[0]);
   }
 
   private static <T> RadixTree<?>[] emptyTrees(Table<T> table) {

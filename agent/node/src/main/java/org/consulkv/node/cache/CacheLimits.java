@@ -23,7 +23,7 @@ public record CacheLimits(int entries, LongSupplier bytes, Duration unread, Cach
   }
 
   /// One token for each fetch of one answer.
-  TokenBucket rate(long nowNanos) {
+  public TokenBucket rate(long nowNanos) {
     return new TokenBucket(fetches.fetchRate(), fetches.fetchBurst(), nowNanos);
   }
 }

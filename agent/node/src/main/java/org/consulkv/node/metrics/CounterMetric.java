@@ -332,7 +332,15 @@ public enum CounterMetric implements Metric {
       "serf.queries",
       "queries",
       "Gossip queries, such as keyring operations, that this agent processed.",
-      "network");
+      "network"),
+  VIEWS_RECEIVED(
+      "views.received",
+      "bytes",
+      "Updates that a client agent has received for its views. Not in Consul."),
+  VIEWS_RESETS(
+      "views.resets",
+      "views",
+      "Views that were replaced after a restore, or by those of another cluster. Not in Consul.");
 
   private final Definition definition;
 

@@ -230,7 +230,12 @@ public enum GaugeMetric implements Metric {
       "always 1",
       "Reports the version of Consul that the agent is compatible with, in its labels.",
       "version",
-      "pre_release");
+      "pre_release"),
+  VIEWS_BYTES("views.bytes", "bytes", "Memory of the views of a client agent. Not in Consul."),
+  VIEWS_COUNT(
+      "views.count",
+      "views",
+      "Services, prefixes and keys of which a client agent has a view. Not in Consul.");
 
   private final Definition definition;
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.consulkv.base.binary.Bytes;
@@ -54,6 +55,8 @@ public final class Router implements AutoCloseable {
   private final Account waitingForRemote;
 
   private final List<AgentCache<?>> caches = new ArrayList<>();
+  private final AtomicLong writes = new AtomicLong();
+  private volatile boolean serversInReach = true;
   private Scheduled nextRebalance;
   private boolean closed;
 
@@ -96,6 +99,27 @@ public final class Router implements AutoCloseable {
   public CompletableFuture<Bytes> toServer(RoutedCall routedCall) {
     return rateLimiter.call(
         () -> new ServerCall(this, config.datacenter(), ServerCall.NO_SERVERS, routedCall).start());
+  }
+
+  /// False from a call that has reached no server of this datacenter until one that does. A server
+  /// without a leader counts as reached.
+  public boolean serversInReach() {
+    return serversInReach;
+  }
+
+  void reportReach(boolean reached) {
+    serversInReach = reached;
+  }
+
+  /// The number of writes that servers of this datacenter have answered. A view that was confirmed
+  /// before the last one may lack it.
+  public long writes() {
+    return writes.get();
+  }
+
+  /// Counts a write. Calls that are not repeatable count by themselves.
+  public void countWrite() {
+    writes.incrementAndGet();
   }
 
   /// Calls any server of another datacenter.

@@ -63,6 +63,15 @@ public final class RpcErrors {
         && String.valueOf(call.getMessage()).contains("unknown method ");
   }
 
+  /// Whether a call of a [Router] has failed because no server could answer, and not because one
+  /// has refused it.
+  public static boolean isOutage(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof ApiException error
+        && error.kind() != ErrorKind.TOO_MANY_REQUESTS
+        && !isUnknownMethod(error)
+        && !(error.getCause() instanceof RpcException rpc && rpc.reason() == Reason.REFUSED);
+  }
+
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {
     try {
       return call.get();

@@ -31,6 +31,9 @@ final class ServerCall extends RetryingCall<Bytes> {
   /// The answer of a tried server that does not know the method. The caller may have a fallback.
   private @Nullable RpcException unknownMethod;
 
+  /// Whether one of the `tried` servers has answered.
+  private boolean hasReached;
+
   /// @param noServersMessage the error message if there is no server
   ServerCall(Router router, String datacenter, String noServersMessage, RoutedCall routedCall) {
     super(router, routedCall);
@@ -58,6 +61,10 @@ final class ServerCall extends RetryingCall<Bytes> {
       }
     }
     tried.clear();
+    if (!remote && !hasReached) {
+      router.reportReach(false);
+    }
+    hasReached = false;
     RpcException cause = unknownMethod;
     unknownMethod = null;
     retryOrFail(noServersMessage, ErrorKind.REFUSED, cause);
@@ -81,6 +88,12 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   @Override
   void complete(Bytes answer) {
+    if (!remote) {
+      router.reportReach(true);
+      if (!routedCall.repeatable()) {
+        router.countWrite();
+      }
+    }
     result.complete(answer);
   }
 
@@ -88,6 +101,10 @@ final class ServerCall extends RetryingCall<Bytes> {
   void attemptFailed(RpcException failure) {
     if (RpcErrors.isUnknownMethod(failure)) {
       unknownMethod = failure;
+    }
+    if (!remote && (failure.reason() == RpcException.Reason.NO_LEADER || unknownMethod != null)) {
+      hasReached = true;
+      router.reportReach(true);
     }
     attempt();
   }

@@ -93,7 +93,7 @@ public final class RemoteCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String secret) {
-    return writer.write(fence -> send(command, secret, fence));
+    return writer.write(fence -> send(command, secret, fence).thenRun(router::countWrite));
   }
 
   @Override

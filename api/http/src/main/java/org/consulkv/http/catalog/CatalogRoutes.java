@@ -17,6 +17,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.coordinate.DatacenterCoordinates;
@@ -105,7 +106,10 @@ public final class CatalogRoutes {
                 .describe("listNodes", "List the nodes", ApiType.NODE.list())
                 .takes(Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER),
             services.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
-            service.with(Route.Trait.CACHED_AND_REFRESHED, Route.Trait.REFUSES_NAMESPACES),
+            service.with(
+                Route.Trait.CACHED_AND_REFRESHED,
+                Route.Trait.REFUSES_NAMESPACES,
+                Route.Trait.VIEWED),
             routes
                 .at("/v1/catalog/node/{node}")
                 .onBlockingGet(Guard.FILTERED, request -> node(request, NODE))
@@ -186,11 +190,12 @@ public final class CatalogRoutes {
     var read =
         new CatalogReads.Instances(
             name, connect, tags, list(request, CatalogSelectors.INSTANCE), addresses(request));
-    if (!connect) {
+    boolean counts = !connect && !ViewedRequests.includes(request);
+    if (counts) {
       counters.count(name, tags);
     }
     reading.answer(request, reading.cached(request, options, read), read, INSTANCES);
-    if (!connect) {
+    if (counts) {
       counters.countIfMissing(
           name, request.api().gateway(), request.caller(), request.exchange().loop());
     }

@@ -155,7 +155,8 @@ public final class HealthRoutes {
                     "listInstanceHealth",
                     "List the instances of a service with their checks",
                     ApiType.INSTANCE.list())
-                .takes(INSTANCE_OPTIONS),
+                .takes(INSTANCE_OPTIONS)
+                .with(Route.Trait.VIEWED),
             routes
                 .at("/v1/health/connect/{service}")
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, request -> health(request, Target.CONNECT))

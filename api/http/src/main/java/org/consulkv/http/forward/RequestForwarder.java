@@ -103,7 +103,7 @@ public final class RequestForwarder implements Forwarder {
 
       @Override
       public void toPrimary(String datacenter) {
-        request.redirectTo(datacenter);
+        request.overrideParameter("dc", datacenter);
         toDatacenter(datacenter);
       }
 

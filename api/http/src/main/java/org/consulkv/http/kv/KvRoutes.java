@@ -72,6 +72,7 @@ public final class KvRoutes {
     List.of(
             routes
                 .preferred("/v1/kv/{key}")
+                .with(Route.Trait.VIEWED)
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",

@@ -11,8 +11,10 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.node.view.ViewReads;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.WaitTimes;
@@ -25,6 +27,7 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,10 @@ public final class ReadHandler {
   private final Supplier<ReplicaStatus.Contact> contact;
   private final WaitTimes times;
   private final Counter queries;
+
+  /// Null on a server.
+  private final @Nullable ViewReads views;
+
   private final ResponseCache responseCache = new ResponseCache(HeapShare.RESPONSES::bytes);
   private final CachedReadHistory cachedReads =
       new CachedReadHistory(HeapShare.CACHED_READS::bytes);
@@ -48,8 +55,9 @@ public final class ReadHandler {
       RandomSource randomSource,
       Duration defaultWait,
       Duration maxWait,
-      Counter queries) {
-
+      Counter queries,
+      Optional<ViewReads> views) {
+    this.views = views.orElse(null);
     this.contact = contact;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
@@ -108,6 +116,14 @@ public final class ReadHandler {
       Read<T> read,
       ResponseFormat<T> format) {
     var encoder = new Formatter<>(format, request.pretty(), !selectsByContent(request));
+    if (views != null
+        && read instanceof ViewRead<?, T> viewed
+        && ViewedRequests.includes(request)
+        && ViewedRead.applies(options, viewed)) {
+      queries.add(1);
+      new ViewedRead<T>(this, request, options, query).start(views, viewed, encoder);
+      return;
+    }
     Reader<ReadResult<T>> reader =
         query.blocks()
             ? new BlockedRead<>(this, request, options)
@@ -245,8 +261,7 @@ public final class ReadHandler {
     @Override
     public Indexed<ReadResult<T>> cached(
         Object query, Object version, Supplier<Indexed<ReadResult<T>>> evaluation) {
-      return responseCache.get(
-          query, queryBytes(request), version, request.exchange().allocator(), evaluation);
+      return cachedResult(request, query, version, evaluation);
     }
 
     @Override
@@ -272,6 +287,15 @@ public final class ReadHandler {
     }
   }
 
+  <T> Indexed<ReadResult<T>> cachedResult(
+      ApiRequest request,
+      Object query,
+      Object version,
+      Supplier<Indexed<ReadResult<T>>> evaluation) {
+    return responseCache.get(
+        query, queryBytes(request), version, request.exchange().allocator(), evaluation);
+  }
+
   /// Adds the headers of a read's response.
   ///
   /// @param hasToken whether the caller sent a token, and is therefore informed about filtered
@@ -282,7 +306,18 @@ public final class ReadHandler {
       ReadOptions options,
       Indexed<ReadResult<T>> result,
       boolean hasToken) {
-    queryHeaders(reply, options, result.index());
+    return head(reply, route, options, result, hasToken, contact);
+  }
+
+  /// @param leader reports when the source of the result last heard from the leader
+  <T> Response head(
+      Response reply,
+      Route route,
+      ReadOptions options,
+      Indexed<ReadResult<T>> result,
+      boolean hasToken,
+      Supplier<ReplicaStatus.Contact> leader) {
+    queryHeaders(reply, options, result.index(), leader);
     if (hasToken && result.value().isFiltered()) {
       reply.header(Headers.FILTERED, "true");
     }
@@ -297,29 +332,44 @@ public final class ReadHandler {
 
   /// Adds the headers with the index and the state of the leader, and those of [#cacheHeaders].
   public Response queryHeaders(Response reply, ReadOptions options, long index) {
+    return queryHeaders(reply, options, index, contact);
+  }
+
+  private static Response queryHeaders(
+      Response reply, ReadOptions options, long index, Supplier<ReplicaStatus.Contact> leader) {
     reply.index(index);
-    var _ = cacheHeaders(reply, options);
+    var _ = cacheHeaders(reply, options, leader);
     if (options.streams()) {
       return reply.headerLines(Headers.STREAMED);
     }
-    return leaderHeaders(reply, options).headerLines(Headers.QUERY_BACKEND);
+    return leaderHeaders(reply, options, leader).headerLines(Headers.QUERY_BACKEND);
   }
 
   /// Adds `X-Cache` and `Age` if the client sent `?cached`.
   public Response cacheHeaders(Response reply, ReadOptions options) {
+    return cacheHeaders(reply, options, contact);
+  }
+
+  private static Response cacheHeaders(
+      Response reply, ReadOptions options, Supplier<ReplicaStatus.Contact> leader) {
     return switch (options.cached()) {
       case NO -> reply;
       case MISS -> reply.cache(Response.CacheStatus.MISS);
-      case HIT -> reply.cache(new Response.CacheStatus(true, age(options)));
+      case HIT -> reply.cache(new Response.CacheStatus(true, age(options, leader)));
     };
   }
 
-  private long age(ReadOptions options) {
+  private static long age(ReadOptions options, Supplier<ReplicaStatus.Contact> contact) {
     return options.consistency() == Consistency.STALE ? contact.get().last().toSeconds() : 0;
   }
 
   /// Adds `X-Consul-KnownLeader` and `X-Consul-LastContact`.
   public Response leaderHeaders(Response reply, ReadOptions options) {
+    return leaderHeaders(reply, options, contact);
+  }
+
+  private static Response leaderHeaders(
+      Response reply, ReadOptions options, Supplier<ReplicaStatus.Contact> contact) {
     if (options.consistency() != Consistency.STALE) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }

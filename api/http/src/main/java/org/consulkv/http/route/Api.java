@@ -50,12 +50,16 @@ public final class Api {
     return gateway;
   }
 
-  Forwarder forwarder() {
+  public Forwarder forwarder() {
     return forwarder;
   }
 
   public Authenticator access() {
     return access;
+  }
+
+  boolean hasViews() {
+    return capabilities.isEmpty();
   }
 
   Capabilities capabilities() {

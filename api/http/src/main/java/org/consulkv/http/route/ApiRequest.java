@@ -148,13 +148,14 @@ public final class ApiRequest implements Admission {
   private Envelope enclose(boolean guarded) {
     boolean isEnabled = api.access().isEnabled();
     usesToken = guarded && isEnabled && guard().kind() != Guard.Kind.OPEN;
+    boolean checksToken = usesToken && !ViewedRequests.includes(this);
     Envelope made =
         Envelope.of(effectiveToken(), RequestOrigin.addressOf(this), exchange().loop())
             .auditedBy(audit())
             .forwardedBy(api.forwarder().of(this))
             .addressedTo(datacenter())
-            .ignoringToken(isEnabled && !usesToken);
-    envelope = usesToken ? made.guardedBy(caller -> guard().check(this, caller)) : made;
+            .ignoringToken(isEnabled && !checksToken);
+    envelope = checksToken ? made.guardedBy(caller -> guard().check(this, caller)) : made;
     return made;
   }
 
@@ -193,10 +194,10 @@ public final class ApiRequest implements Admission {
     envelope().addressedTo(datacenter);
   }
 
-  /// Addresses the request to another datacenter. The first `dc` parameter takes precedence.
-  public void redirectTo(String datacenter) {
+  /// Changes a parameter for the agent that the request is forwarded to.
+  public void overrideParameter(String name, String value) {
     String[] parts = target.split("\\?", 2);
-    target = parts[0] + "?dc=" + datacenter + (parts.length < 2 ? "" : "&" + parts[1]);
+    target = parts[0] + "?" + name + "=" + value + (parts.length < 2 ? "" : "&" + parts[1]);
   }
 
   /// The caller as of the last authentication.
@@ -247,7 +248,7 @@ public final class ApiRequest implements Admission {
 
   /// Where the request is sent before it is parsed.
   public Placement placement() {
-    return required().placement();
+    return ViewedRequests.includes(this) ? Placement.DATACENTER : required().placement();
   }
 
   public static ApiException badRequest(String message) {

@@ -47,6 +47,8 @@ public final class Route {
     /// With `?cached`, client agents cache responses and keep them up to date with blocking
     /// queries.
     CACHED_AND_REFRESHED,
+    /// Client agents answer blocking, cached and stale reads from their views, if these suffice.
+    VIEWED,
     /// With `?cached`, client agents cache responses, which are used up to the requested age.
     CACHED
   }

@@ -51,7 +51,7 @@ public enum HeapShare {
   REMOTE_TOKENS(Scope.AGENT, 512, 16),
 
   /// Encoded responses to reads, with their queries.
-  RESPONSES(Scope.AGENT, 64, 0, 64),
+  RESPONSES(Scope.AGENT, 64, 64, 64),
 
   /// The queries of requests with `?cached`.
   CACHED_READS(Scope.AGENT, 512, 0, 16),
@@ -60,7 +60,10 @@ public enum HeapShare {
   PASSING_SETS(Scope.AGENT, 256, 0, 32),
 
   /// Responses to forwarded requests with `?cached`.
-  AGENT_CACHE(Scope.AGENT, 256, 32, 64),
+  AGENT_CACHE(Scope.AGENT, 256, 64, 64),
+
+  /// The views of a client agent; on a server, the ids of their rows and of recent changes.
+  VIEWS(Scope.AGENT, 128, 8),
 
   /// The last answers of servers to DNS questions and stale reads that have no view.
   LAST_ANSWERS(Scope.AGENT, 2048, 32, 64),

@@ -17,10 +17,14 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
+import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
@@ -150,7 +154,7 @@ public final class CatalogReads {
       List<String> tags,
       ListOptions<Instance> options,
       WanAddresses addresses)
-      implements CatalogRead<List<Instance>> {
+      implements CatalogRead<List<Instance>>, ViewRead<Health, List<Instance>> {
     @Override
     public Indexed<List<Instance>> evaluate(ReadContext context) {
       Snapshot snapshot = context.snapshot();
@@ -158,9 +162,25 @@ public final class CatalogReads {
           connect
               ? GatewayQueries.meshNodes(snapshot, context.watches(), service)
               : CatalogQueries.serviceNodes(snapshot, context.watches(), service);
-      List<Instance> tagged = tagged(snapshot, found.value(), Instance::service, tags);
-      return new Indexed<>(
-          found.index(), addresses.instances(options.of(snapshot, tagged, Instance::node)));
+      return found.map(all -> select(all, snapshot));
+    }
+
+    @Override
+    public Optional<Subject<Health>> subject() {
+      return options.isInNaturalOrder() && !connect
+          ? Optional.of(new ServiceSubject(service))
+          : Optional.empty();
+    }
+
+    @Override
+    public List<Instance> select(View<Health> view, Snapshot meter) {
+      return select(
+          view.rows().stream().map(one -> new Instance(one.node(), one.service())).toList(), meter);
+    }
+
+    private List<Instance> select(List<Instance> all, Snapshot snapshot) {
+      List<Instance> tagged = tagged(snapshot, all, Instance::service, tags);
+      return addresses.instances(options.of(snapshot, tagged, Instance::node));
     }
 
     @Override

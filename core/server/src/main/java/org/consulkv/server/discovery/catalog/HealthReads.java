@@ -9,6 +9,9 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -97,7 +100,7 @@ public final class HealthReads {
       List<String> tags,
       ListOptions<Health> options,
       WanAddresses addresses)
-      implements CatalogRead<List<Health>> {
+      implements ViewRead<Health, List<Health>> {
     @Override
     public Indexed<List<Health>> evaluate(ReadContext context) {
       Snapshot snapshot = context.snapshot();
@@ -114,10 +117,25 @@ public final class HealthReads {
           && context.authorizer().allows(Resource.SERVICE, Access.READ, service)) {
         context.reportBelowThreshold();
       }
-      List<Health> tagged = CatalogReads.tagged(snapshot, found.value(), Health::service, tags);
+      return new Indexed<>(found.index(), select(all, snapshot));
+    }
+
+    @Override
+    public Optional<Subject<Health>> subject() {
+      return options.isInNaturalOrder() && target == Target.DIRECT
+          ? Optional.of(new ServiceSubject(service))
+          : Optional.empty();
+    }
+
+    @Override
+    public List<Health> select(View<Health> view, Snapshot meter) {
+      return select(new InstanceSet(view.rows(), false), meter);
+    }
+
+    private List<Health> select(InstanceSet all, Snapshot snapshot) {
+      List<Health> tagged = CatalogReads.tagged(snapshot, all.instances(), Health::service, tags);
       List<Health> selected = options.of(snapshot, tagged, Health::node);
-      return new Indexed<>(
-          found.index(), addresses.health(admitted(selected, all.belowThreshold())));
+      return addresses.health(admitted(selected, all.belowThreshold()));
     }
 
     private List<Health> admitted(List<Health> instances, boolean belowThreshold) {

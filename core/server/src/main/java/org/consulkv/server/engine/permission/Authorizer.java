@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.state.kv.Key;
@@ -42,6 +44,9 @@ public final class Authorizer {
 
   /// Computed at the first use.
   private volatile @Nullable String keyRulesDigest;
+
+  /// 0 until the first use.
+  private volatile long rulesDigest;
 
   /// The rules of resources with names.
   private final Map<Resource, NameRules> named = new EnumMap<>(Resource.class);
@@ -175,18 +180,30 @@ public final class Authorizer {
   public String keyRulesDigest() {
     String digest = keyRulesDigest;
     if (digest == null) {
-      List<String> sorted =
-          rules.stream()
-              .filter(rule -> rule.resource() == Resource.KEY)
-              .map(rule -> rule.access().word() + rule.prefix() + Quoting.go(rule.name()))
-              .sorted()
-              .toList();
-      UUID hashed =
-          UUID.nameUUIDFromBytes((allowByDefault + String.join("", sorted)).getBytes(UTF_8));
-      digest = HexFormat.of().toHexDigits(hashed.getLeastSignificantBits());
+      Stream<Rule> ofKeys = rules.stream().filter(rule -> rule.resource() == Resource.KEY);
+      digest = HexFormat.of().toHexDigits(digest(ofKeys.map(Authorizer::text)));
       keyRulesDigest = digest;
     }
     return digest;
+  }
+
+  /// A hash of all rules, which is the same on all servers, and never 0.
+  public long rulesDigest() {
+    long digest = rulesDigest;
+    if (digest == 0) {
+      digest = digest(rules.stream().map(rule -> rule.resource().word() + text(rule))) | 1;
+      rulesDigest = digest;
+    }
+    return digest;
+  }
+
+  private static String text(Rule rule) {
+    return rule.access().word() + rule.prefix() + Quoting.go(rule.name());
+  }
+
+  private long digest(Stream<String> texts) {
+    String all = allowByDefault + texts.sorted().collect(Collectors.joining());
+    return UUID.nameUUIDFromBytes(all.getBytes(UTF_8)).getLeastSignificantBits();
   }
 
   private NameRules rules(Resource resource) {

@@ -12,6 +12,9 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryPoint;
@@ -45,7 +48,18 @@ public final class KvReads {
   }
 
   /// One entry.
-  public record Get(Key key) implements OfKey<Optional<KvEntry>> {
+  public record Get(Key key)
+      implements OfKey<Optional<KvEntry>>, ViewRead<KvEntry, Optional<KvEntry>> {
+    @Override
+    public Optional<Subject<KvEntry>> subject() {
+      return Optional.of(new KeySubject(key, false));
+    }
+
+    @Override
+    public Optional<KvEntry> select(View<KvEntry> view, Snapshot meter) {
+      return view.rows().stream().findFirst();
+    }
+
     @Override
     public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
       return KvQueries.get(context.snapshot(), context.watches(), key);
@@ -131,7 +145,7 @@ public final class KvReads {
   }
 
   /// All entries with a prefix.
-  public record Entries(Key prefix) implements Read<List<KvEntry>> {
+  public record Entries(Key prefix) implements ViewRead<KvEntry, List<KvEntry>> {
     private static final ResultFilter<List<KvEntry>> READABLE =
         ResultFilter.each(
             (caller, entry) -> caller.allows(Resource.KEY, Access.READ, entry.key().encoded()),
@@ -150,6 +164,16 @@ public final class KvReads {
     @Override
     public ResultFilter<List<KvEntry>> filter() {
       return READABLE;
+    }
+
+    @Override
+    public Optional<Subject<KvEntry>> subject() {
+      return Optional.of(new KeySubject(prefix, true));
+    }
+
+    @Override
+    public List<KvEntry> select(View<KvEntry> view, Snapshot meter) {
+      return view.rows();
     }
   }
 

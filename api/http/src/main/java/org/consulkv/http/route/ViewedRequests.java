@@ -1,0 +1,28 @@
+package org.consulkv.http.route;
+
+import org.consulkv.http.request.QueryString;
+
+/// Selects the requests that a client agent may be able to answer from a view. Default reads that
+/// do not block are forwarded, because confirming a view takes as long.
+public final class ViewedRequests {
+  private ViewedRequests() {}
+
+  /// Whether this agent parses the request, and does not forward it at once. Servers check its
+  /// token, when they send the view or get the request.
+  public static boolean includes(ApiRequest request) {
+    if (!request.api().hasViews()
+        || !request.route().has(Route.Trait.VIEWED)
+        || !request.methodName().equals("GET")) {
+      return false;
+    }
+    QueryString query = request.query();
+    String datacenter = request.datacenter();
+    return (datacenter.isEmpty() || datacenter.equals(request.agentDatacenter()))
+        && !query.has("consistent")
+        && (query.has("index")
+            || query.has("cached")
+            || query.has("stale")
+            || query.has("max_stale")
+            || !request.settings().discoveryMaxStale().isZero());
+  }
+}

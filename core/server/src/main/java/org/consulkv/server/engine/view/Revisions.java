@@ -1,0 +1,144 @@
+package org.consulkv.server.engine.view;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.consulkv.base.binary.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// The ids and revisions of the rows of a view, and the ids that its latest predecessors differ in.
+/// It refers to no row, so keeping it keeps no replaced value in memory.
+///
+/// Threading: immutable, so thread-safe.
+final class Revisions {
+  private static final int MAX_STEPS = 256;
+
+  /// Steps are kept until they have this many ids, or as many as there are rows.
+  private static final int MIN_STEP_IDS = 256;
+
+  /// The memory of an id without its bytes, and of a revision.
+  private static final int ID_BYTES = 48;
+
+  private final Position position;
+  private final Bytes[] ids;
+  private final long[] revisions;
+
+  /// The latest first.
+  private final List<Step> steps;
+
+  /// @param from the index of the view before the step
+  /// @param touched the ids that the step has changed or removed, each with whether it existed
+  ///   before
+  private record Step(long from, Map<Bytes, Boolean> touched) {}
+
+  /// @param earlier null if there is no predecessor
+  <E> Revisions(Subject<E> subject, Position position, List<E> rows, @Nullable Revisions earlier) {
+    this.position = position;
+    ids = new Bytes[rows.size()];
+    revisions = new long[rows.size()];
+    for (int i = 0; i < ids.length; i++) {
+      ids[i] = subject.id(rows.get(i));
+      revisions[i] = subject.revision(rows.get(i));
+    }
+    steps =
+        earlier != null && position.continues(earlier.position) ? stepsAfter(earlier) : List.of();
+  }
+
+  private List<Step> stepsAfter(Revisions earlier) {
+    List<Step> kept = new ArrayList<>();
+    kept.add(new Step(earlier.position.index(), differences(earlier)));
+    int left = Math.max(MIN_STEP_IDS, ids.length) - kept.getFirst().touched.size();
+    for (Step step : earlier.steps) {
+      left -= step.touched.size();
+      if (left < 0 || kept.size() == MAX_STEPS) {
+        break;
+      }
+      kept.add(step);
+    }
+    return kept;
+  }
+
+  private Map<Bytes, Boolean> differences(Revisions earlier) {
+    Map<Bytes, Boolean> touched = new TreeMap<>();
+    int old = 0;
+    for (int i = 0; i < ids.length; i++) {
+      while (old < earlier.ids.length && earlier.ids[old].compareTo(ids[i]) < 0) {
+        touched.put(earlier.ids[old++], true);
+      }
+      if (old == earlier.ids.length || !earlier.ids[old].equals(ids[i])) {
+        touched.put(ids[i], false);
+      } else if (earlier.revisions[old++] != revisions[i]) {
+        touched.put(ids[i], true);
+      }
+    }
+    while (old < earlier.ids.length) {
+      touched.put(earlier.ids[old++], true);
+    }
+    return touched;
+  }
+
+  Position position() {
+    return position;
+  }
+
+  /// The number of the row with this id; negative if there is none.
+  int find(Bytes id) {
+    return Arrays.binarySearch(ids, id);
+  }
+
+  Bytes id(int row) {
+    return ids[row];
+  }
+
+  /// Returns empty if the position is not one of the latest predecessors.
+  <E> Optional<Changes<E>> changesSince(Position base, List<E> rows) {
+    if (base.equals(position)) {
+      return Optional.of(new Changes<>(List.of(), List.of()));
+    }
+    if (!position.continues(base) || steps.stream().noneMatch(step -> step.from == base.index())) {
+      return Optional.empty();
+    }
+    Map<Bytes, Boolean> touched = new TreeMap<>();
+    steps.stream()
+        .takeWhile(step -> step.from >= base.index())
+        .forEach(step -> touched.putAll(step.touched));
+    return Optional.of(changes(touched, rows));
+  }
+
+  <E> Changes<E> changesSince(Revisions earlier, List<E> rows) {
+    return changesSince(earlier.position, rows)
+        .orElseGet(() -> changes(differences(earlier), rows));
+  }
+
+  private <E> Changes<E> changes(Map<Bytes, Boolean> touched, List<E> rows) {
+    List<E> changed = new ArrayList<>();
+    List<Bytes> removed = new ArrayList<>();
+    touched.forEach((id, existed) -> {
+      int row = find(id);
+      if (row >= 0) {
+        changed.add(rows.get(row));
+      } else if (existed) {
+        removed.add(id);
+      }
+    });
+    return new Changes<>(changed, removed);
+  }
+
+  /// The approximate memory.
+  long bytes() {
+    long bytes = 0;
+    for (Bytes id : ids) {
+      bytes += ID_BYTES + id.length();
+    }
+    for (Step step : steps) {
+      bytes += 2L * ID_BYTES;
+      for (Bytes id : step.touched.keySet()) {
+        bytes += 2L * ID_BYTES + id.length();
+      }
+    }
+    return bytes;
+  }
+}

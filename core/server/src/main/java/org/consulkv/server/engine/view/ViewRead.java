@@ -1,0 +1,17 @@
+package org.consulkv.server.engine.view;
+
+import java.util.Optional;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.state.Snapshot;
+
+/// A read that a client agent can answer from a [View], with the result that a server would give.
+/// It must need no permission besides that of the subject.
+public interface ViewRead<E, T> extends Read<T> {
+  /// The rows that the result depends on; empty if this request depends on more.
+  Optional<Subject<E>> subject();
+
+  /// Computes the result. Called on any thread; must not block.
+  ///
+  /// @param meter has no rows; counts additional work
+  T select(View<E> view, Snapshot meter);
+}
