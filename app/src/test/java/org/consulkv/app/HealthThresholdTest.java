@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +42,7 @@ import org.xbill.DNS.Type;
 class HealthThresholdTest {
   private static final String HEADER = "X-Consul-Below-Threshold";
   private static final String BELOW = "below";
+  private static final String ALONE = "server = true bootstrap_expect = 1\n";
   private static final String THRESHOLDS =
       """
       health_thresholds {
@@ -363,21 +366,31 @@ class HealthThresholdTest {
   @Test
   void theVerdictIgnoresPermissionsAndIsShownOnlyToReaders() throws IOException {
     try (var server =
-        new TestAgent(
-            THRESHOLDS
-                + """
-                acl { enabled = true default_policy = "deny" tokens { initial_management = "root" default = "root" } }
-                """)) {
+            new TestAgent(
+                THRESHOLDS
+                    + """
+                    acl { enabled = true default_policy = "deny" tokens { initial_management = "root" default = "root" } }
+                    """);
+        var client =
+            new TestAgent(
+                """
+                node_name = "client" server = false retry_join = ["127.0.0.1:%d"] acl { enabled = true }
+                """
+                    .formatted(server.lanPort))) {
       server.awaitRegistered();
       register(server, "t-acl", "passing", "passing", "critical");
       write(server, "kv/east/k1?check=n3/t-acl", "");
       token(server, 1, "service `t-acl` { policy = `read` } node `n3` { policy = `read` }");
       token(server, 2, "node_prefix `` { policy = `read` }");
-      String passing = "health/service/t-acl?passing&token=";
+      String passing = "health/service/t-acl?passing&stale&token=";
+      Await.until(() -> client.get("/v1/kv/none?token=root").startsWith("404"));
       assertThat(http(server, passing + secret(1))).isEmpty();
+      CompletableFuture<String> fromView = next(client, passing + secret(1));
 
       register(server, "t-acl", "critical");
 
+      assertThat(fromView.join()).isEqualTo("3 below");
+      assertThat(http(client, passing + secret(2))).isEmpty();
       assertThat(http(server, passing + secret(1))).isEqualTo("3 below");
       assertThat(http(server, passing + secret(2))).isEmpty();
       assertThat(http(server, "kv/east/?recurse&passing&token=" + secret(1))).isEmpty();
@@ -386,6 +399,23 @@ class HealthThresholdTest {
           .contains("t-acl")
           .doesNotContain("east/");
       assertThat(server.get("/v1/health/thresholds?token=" + secret(2))).isEqualTo("200 []");
+    }
+  }
+
+  @Test
+  void aViewFollowsAServerThatRestartsWithAThreshold(@TempDir Path folder) throws IOException {
+    try (var cluster = new TestCluster(folder)) {
+      TestAgent server = cluster.start("server", ALONE);
+      TestAgent client = cluster.start("client", TestCluster.CLIENT);
+      Await.until(cluster::allRead);
+      register(server, "t-later", "critical");
+      String cached = "health/service/t-later?passing&cached";
+      assertThat(http(client, cached)).isEmpty();
+
+      cluster.stop(server);
+      cluster.start("server", ALONE + THRESHOLDS);
+
+      Await.until(() -> http(client, cached).equals("1 below"));
     }
   }
 

@@ -107,7 +107,8 @@ public final class ViewReads {
       ViewRead<E, T> read, ResultEncoder<T, R> encoder, View<E> view, Snapshot meter) {
     meter.visit(2L * view.rows().size());
     boolean filtered = view.head().hidesRows() && encoder.reportsRemoval();
-    return encoder.encode(read.select(view, meter), filtered);
+    R response = encoder.encode(read.select(view, meter), filtered);
+    return read.isBelowThreshold(view) ? encoder.belowThreshold(response) : response;
   }
 
   /// A blocking query, which fails when its readers must start again.

@@ -129,7 +129,12 @@ public final class HealthReads {
 
     @Override
     public List<Health> select(View<Health> view, Snapshot meter) {
-      return select(new InstanceSet(view.rows(), false), meter);
+      return select(InstanceSet.of(view), meter);
+    }
+
+    @Override
+    public boolean isBelowThreshold(View<Health> view) {
+      return health != HealthFilter.ANY && view.head().belowThreshold();
     }
 
     private List<Health> select(InstanceSet all, Snapshot snapshot) {

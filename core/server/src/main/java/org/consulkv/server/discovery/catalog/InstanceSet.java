@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.catalog;
 import java.util.List;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.engine.settings.HealthThresholds.Share;
+import org.consulkv.server.engine.view.View;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
 /// Instances of a service, with the verdict of its health threshold.
@@ -18,6 +19,11 @@ public record InstanceSet(List<Health> instances, boolean belowThreshold) {
   public static InstanceSet of(HealthThresholds thresholds, String service, List<Health> all) {
     int percent = thresholds.ofService(service);
     return new InstanceSet(all, percent > 0 && share(all, percent).isBelowThreshold());
+  }
+
+  /// The instances of a view, with the verdict of the server.
+  public static InstanceSet of(View<Health> view) {
+    return new InstanceSet(view.rows(), view.head().belowThreshold());
   }
 
   /// Counts all instances of a service.

@@ -4,10 +4,12 @@ import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
@@ -65,6 +67,17 @@ public record ServiceSubject(String name) implements Subject<Health> {
   @Override
   public boolean mayRead(Authorizer caller, Health instance) {
     return CatalogPermissions.mayRead(caller, instance);
+  }
+
+  @Override
+  public int thresholdPercent(HealthThresholds thresholds) {
+    return thresholds.ofService(name);
+  }
+
+  @Override
+  public boolean isBelowThreshold(ReadContext context, List<Health> all) {
+    return InstanceSet.of(context.thresholds(), name, all).belowThreshold()
+        && context.authorizer().allows(Resource.SERVICE, Access.READ, name);
   }
 
   @Override

@@ -3,7 +3,8 @@ package org.consulkv.server.engine.view;
 /// Identifies the rows of a [View] on all servers.
 ///
 /// @param timeline the id of the [Timeline]
-/// @param permissions a hash of the rules that selected the rows; 0 if they hide nothing
+/// @param permissions a hash of the rules that selected the rows, and of the health threshold; 0 if
+///   the rules hide nothing and there is no threshold
 /// @param index as from [Subject#head]
 public record Position(long timeline, long permissions, long index) {
   /// The position of a subscriber that has no view.

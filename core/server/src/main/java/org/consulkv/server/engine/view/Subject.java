@@ -3,8 +3,10 @@ package org.consulkv.server.engine.view;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
@@ -35,6 +37,18 @@ public interface Subject<E> {
   boolean mayReadAll(Authorizer caller);
 
   boolean mayRead(Authorizer caller, E row);
+
+  /// The health threshold that [#isBelowThreshold] applies; 0 for none.
+  default int thresholdPercent(HealthThresholds thresholds) {
+    return 0;
+  }
+
+  /// Whether too few rows pass their checks. False for a caller that may not know.
+  ///
+  /// @param all the [#rows]
+  default boolean isBelowThreshold(ReadContext context, List<E> all) {
+    return false;
+  }
 
   /// The subject as `kind:name`, for the audit log.
   String resource();

@@ -34,7 +34,9 @@ public final class View<E> {
   ///
   /// @param restoreIndex see [StateView#restoreIndex]
   /// @param hidesRows whether the subject has rows that the caller may not read
-  public record Head(Position position, long restoreIndex, boolean hidesRows) {}
+  /// @param belowThreshold the verdict of the health threshold on all rows, readable or not
+  public record Head(
+      Position position, long restoreIndex, boolean hidesRows, boolean belowThreshold) {}
 
   View(Subject<E> subject, Head head, List<E> rows, Revisions revisions) {
     this.subject = subject;

@@ -50,7 +50,12 @@ public final class ViewHistory {
       throw ApiException.refused(
           "cannot follow the changes of more than " + View.MAX_ROWS + " instances or keys");
     }
-    var head = new View.Head(position, snapshot.restoreIndex(), rows.size() < all.size());
+    var head =
+        new View.Head(
+            position,
+            snapshot.restoreIndex(),
+            rows.size() < all.size(),
+            subject.isBelowThreshold(context, all));
     View<E> view = entry.advance(subject, head, rows, snapshot.index());
     entries.put(key, entry, keyBytes + view.overheadBytes());
     return view;

@@ -14,4 +14,9 @@ public interface ViewRead<E, T> extends Read<T> {
   ///
   /// @param meter has no rows; counts additional work
   T select(View<E> view, Snapshot meter);
+
+  /// Whether [#select] ignores failing checks, because of a health threshold.
+  default boolean isBelowThreshold(View<E> view) {
+    return false;
+  }
 }
