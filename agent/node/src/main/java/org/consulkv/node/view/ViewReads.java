@@ -248,7 +248,7 @@ public final class ViewReads {
         return;
       }
       Position at = found.value().position();
-      var from = new Position(at.timeline(), at.permissions(), 1);
+      var from = new Position(at.timeline(), at.permissions(), 1, at.thresholdPercent());
       var waiting = new Query<>(subscription, read, encoder, from, !views.outlastsServers(demand));
       subscription.addWaiters(1);
       Timers.Scheduled timer =

@@ -70,9 +70,12 @@ public record CurrentView<E>(Subject<E> of, @Nullable ViewHistory history)
     public Indexed<Found> evaluate(ReadContext context) {
       Indexed<Boolean> head = of.head(context.snapshot(), context.watches());
       long permissions = context.isRestricted() ? context.authorizer().rulesDigest() : 0;
-      // A server that has restarted with another threshold has another view at the same index.
-      permissions += of.thresholdPercent(context.thresholds());
-      var position = new Position(context.timeline().id(), permissions, head.index());
+      var position =
+          new Position(
+              context.timeline().id(),
+              permissions,
+              head.index(),
+              of.thresholdPercent(context.thresholds()));
       return head.map(hasRows -> new Found(position, hasRows));
     }
 
