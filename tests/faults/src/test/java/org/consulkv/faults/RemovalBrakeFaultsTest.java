@@ -68,8 +68,11 @@ class RemovalBrakeFaultsTest {
         cluster::tails);
     assertThat(body(agent, "/v1/catalog/service/web")).contains("web-0", "web-1", "web-2");
     assertThat(body(agent, "/v1/kv/pool/?keys")).contains("pool/0", "pool/1", "pool/2");
-    assertThat(body(cluster.leader(), "/v1/agent/metrics"))
-        .containsPattern("removal_brake.holds\",\\s*\"Value\":\\s*1");
+    Node leader = cluster.leader();
+    Await.until(
+        LIMIT,
+        () -> body(leader, "/v1/agent/metrics").contains("removal_brake.holds\",\"Value\":1"),
+        leader::tail);
   }
 
   private static void register(Node agent, String service, String id, String status) {
