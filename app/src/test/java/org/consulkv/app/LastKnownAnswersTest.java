@@ -190,7 +190,7 @@ class LastKnownAnswersTest {
 
   private static void assertLocalInstance(TestAgent client, boolean present) {
     Stream.concat(
-            NAMES.subList(3, 5).stream().map(name -> dig(client, name)),
+            NAMES.subList(1, 5).stream().map(name -> dig(client, name)),
             INSTANCE_READS.stream().map(client::get))
         .forEach(answer -> assertThat(answer.contains("10.0.0.2")).as(answer).isEqualTo(present));
     assertThat(dig(client, "all.query.consul")).contains("10.0.0.1");

@@ -130,7 +130,8 @@ public final class RunningAgent implements Agent {
     takeover = node.startTakeover(this::config, cluster, metrics, () -> ended.complete(0));
     diagnostics = node.startDiagnostics(this::config, cluster, identities, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
-    lastKnown = LastKnown.start(config, dependencies, node.router(), local.state(), metrics);
+    lastKnown =
+        LastKnown.start(config, dependencies, node.router(), node.views(), local.state(), metrics);
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));

@@ -12,10 +12,12 @@ import org.consulkv.config.ListenAddress;
 import org.consulkv.dns.forward.ForwardedQuestionHandler;
 import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.forward.ServiceResponses;
+import org.consulkv.dns.forward.ViewResponses;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.listener.DnsListener;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -49,7 +51,18 @@ public final class DnsServer implements AutoCloseable {
         agent
             .server()
             .<AnswerSource>map(server -> localSource(agent, server, serial, servers, clock))
-            .orElseGet(() -> new AnswerSource.Remote(agent::config, servers));
+            .orElseGet(() ->
+                new AnswerSource.Remote(
+                    agent::config,
+                    servers,
+                    agent
+                        .views()
+                        .map(views ->
+                            new ViewResponses(
+                                views,
+                                agent.tokens()::dns,
+                                serial,
+                                WorkerThreads.of("dns-responses", 1)))));
     DnsMetrics metrics =
         new DnsMetrics(
             agent.metrics(),

@@ -332,7 +332,8 @@ class ServerOutageTest {
   }
 
   private static void put(Node agent, String path, String body) {
-    assertThat(agent.client().put(path, body).reply().status()).as(path).isEqualTo(200);
+    Answer.Reply reply = agent.client().put(path, body).reply();
+    assertThat(reply.status()).as("%s: %s", path, reply.body()).isEqualTo(200);
   }
 
   private static void pause(Duration time) {

@@ -14,6 +14,7 @@ import org.consulkv.node.outage.StaleRead.Verdict;
 import org.consulkv.node.outage.StaleRead.Verdict.Keep;
 import org.consulkv.node.outage.StaleRead.Verdict.Other;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.view.Views;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -42,6 +43,7 @@ public final class LastAnswers {
 
   private final Duration maxAge;
   private final TokenLifetimes tokens;
+  private final LongSupplier timeline;
   private final Clock clock;
   private final Timers timers;
   private final Runnable served;
@@ -57,18 +59,22 @@ public final class LastAnswers {
 
   private record Id(Bytes tokenHash, Bytes questionHash) {}
 
-  private record Entry(Id id, Bytes answer, long confirmedNanos, Optional<Bytes> keyPrefix) {}
+  private record Entry(
+      Id id, Bytes answer, long confirmedNanos, Optional<Bytes> keyPrefix, long timeline) {}
 
+  /// @param timeline as [Views#timeline]
   /// @param served runs for each last answer that a caller gets
   LastAnswers(
       Duration maxAge,
       TokenLifetimes tokens,
+      LongSupplier timeline,
       LongSupplier limitBytes,
       Clock clock,
       Timers timers,
       Runnable served) {
     this.maxAge = maxAge;
     this.tokens = tokens;
+    this.timeline = timeline;
     this.clock = clock;
     this.timers = timers;
     this.served = served;
@@ -133,7 +139,9 @@ public final class LastAnswers {
     switch (verdict) {
       case Keep(Duration age) -> {
         tokens.accepted(read.token(), id.tokenHash());
-        keep(new Entry(id, answer, clock.nanos() - age.toNanos(), read.keyPrefix()));
+        keep(
+            new Entry(
+                id, answer, clock.nanos() - age.toNanos(), read.keyPrefix(), timeline.getAsLong()));
       }
       case Other.DENIED -> denied(id, read);
       case Other.OUTDATED -> forget(id);
@@ -173,11 +181,16 @@ public final class LastAnswers {
       return Optional.empty();
     }
     Duration age = age(entry);
-    return age.compareTo(maxAge) <= 0
-            && tokens.isValid(id.tokenHash())
-            && read.accepts(entry.answer(), age)
+    return isUsable(entry) && read.accepts(entry.answer(), age)
         ? Optional.of(new Result(entry.answer(), Optional.of(age)))
         : Optional.empty();
+  }
+
+  private boolean isUsable(Entry entry) {
+    long current = timeline.getAsLong();
+    return age(entry).compareTo(maxAge) <= 0
+        && tokens.isValid(entry.id().tokenHash())
+        && (entry.timeline() == current || entry.timeline() == 0 || current == 0);
   }
 
   private Duration age(Entry entry) {
@@ -216,8 +229,7 @@ public final class LastAnswers {
   /// The answers that may still be given, the next to be evicted first.
   List<SavedAnswer> save() {
     return entries.values().stream()
-        .filter(
-            entry -> age(entry).compareTo(maxAge) <= 0 && tokens.isValid(entry.id().tokenHash()))
+        .filter(this::isUsable)
         .map(entry ->
             new SavedAnswer(
                 entry.id().tokenHash(),
@@ -225,7 +237,8 @@ public final class LastAnswers {
                 entry.answer(),
                 age(entry),
                 entry.keyPrefix().isPresent(),
-                entry.keyPrefix().orElse(Bytes.EMPTY)))
+                entry.keyPrefix().orElse(Bytes.EMPTY),
+                entry.timeline()))
         .toList();
   }
 
@@ -236,7 +249,8 @@ public final class LastAnswers {
             new Id(saved.tokenHash(), saved.questionHash()),
             saved.answer(),
             clock.nanos() - saved.age().plus(elapsed).toNanos(),
-            saved.aboutKeys() ? Optional.of(saved.keyPrefix()) : Optional.empty()));
+            saved.aboutKeys() ? Optional.of(saved.keyPrefix()) : Optional.empty(),
+            saved.timeline()));
   }
 
   /// Tracks whether the servers of a destination hang.

@@ -2,11 +2,12 @@ package org.consulkv.node.outage;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.file.FileErrors;
-import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.acl.RemoteTokens;
@@ -17,6 +18,8 @@ import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.view.LastKnownPolicy;
+import org.consulkv.node.view.Views;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -45,6 +48,7 @@ public final class LastKnown implements AutoCloseable {
       AgentConfig config,
       AgentDependencies dependencies,
       Router router,
+      Views views,
       LocalState state,
       Metrics metrics) {
     Clock clock = dependencies.clock();
@@ -55,10 +59,12 @@ public final class LastKnown implements AutoCloseable {
         new LastAnswers(
             maxAge(config),
             tokens,
+            views::timeline,
             HeapShare.LAST_ANSWERS::bytes,
             clock,
             dependencies.timers(),
             log::served);
+    views.correctLastKnownBy(new LocalOverlay(local, log::served));
     metrics.gauge(GaugeMetric.LAST_KNOWN_ENTRIES, answers::size);
     saved =
         file(dependencies)
@@ -70,6 +76,7 @@ public final class LastKnown implements AutoCloseable {
                     config.lastKnown().keyPrefixes(),
                     tokens,
                     answers,
+                    views,
                     clock));
     saving =
         PeriodicTask.every(
@@ -77,7 +84,7 @@ public final class LastKnown implements AutoCloseable {
                 dependencies.timers(),
                 SAVE_INTERVAL,
                 () -> {
-                  log.checkEnd(router.knows(config.node().datacenter()));
+                  log.checkEnd(router.serversInReach());
                   save();
                 })
             .on(Thread::startVirtualThread);
@@ -90,24 +97,22 @@ public final class LastKnown implements AutoCloseable {
       AgentConfig config,
       AgentDependencies dependencies,
       Router router,
+      Optional<Views> views,
       LocalState state,
       Metrics metrics) {
-    if (config.role().server() || !config.lastKnown().enabled()) {
+    if (views.isEmpty() || !config.lastKnown().enabled()) {
       file(dependencies).ifPresent(LastKnown::delete);
       return Optional.empty();
     }
-    var started = new LastKnown(config, dependencies, router, state, metrics);
+    var started = new LastKnown(config, dependencies, router, views.get(), state, metrics);
     started.saved.ifPresent(SavedAnswers::restore);
     started.saving.startAfter(SAVE_INTERVAL);
     return Optional.of(started);
   }
 
-  /// With the down policy `deny`, an answer lasts no longer than cached permissions.
   private static Duration maxAge(AgentConfig config) {
-    Duration configured = config.lastKnown().maxAge();
-    AclConfig acl = config.acl();
-    boolean denies = acl.enabled() && acl.downPolicy().equals("deny");
-    return denies && acl.tokenTtl().compareTo(configured) < 0 ? acl.tokenTtl() : configured;
+    var policy = LastKnownPolicy.of(config.lastKnown().maxAge(), config.acl());
+    return Collections.min(List.of(policy.maxAge(), policy.maxAuthorizedAge()));
   }
 
   private static Optional<LastKnownFile> file(AgentDependencies dependencies) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -49,6 +50,8 @@ public final class Views implements AutoCloseable {
       new BoundedCache<>(() -> Long.MAX_VALUE, MAX_TOKEN_HASHES);
   private volatile Overlay overlay = Overlay.NONE;
   private volatile boolean closed;
+  private final AtomicLong changes = new AtomicLong();
+  private volatile long timeline;
 
   private record Key(Subject<?> subject, Bytes tokenHash) {}
 
@@ -121,7 +124,36 @@ public final class Views implements AutoCloseable {
   }
 
   private <E> Subscription<E> open(Key key, Subject<E> subject) {
-    return new Subscription<>(subject, context, resized -> count(key, resized));
+    return new Subscription<>(
+        subject,
+        context,
+        resized -> {
+          changed(resized);
+          count(key, resized);
+        });
+  }
+
+  private void changed(Subscription<?> subscription) {
+    changes.incrementAndGet();
+    ViewCopy<?> copy = subscription.state().copy();
+    if (copy != null) {
+      timeline = copy.view().position().timeline();
+    }
+  }
+
+  /// A number that grows whenever a view changes or ends.
+  public long changes() {
+    return changes.get();
+  }
+
+  /// The timeline of the view that was changed or restored last; 0 if there was none. What belongs
+  /// to another one is not a last known answer.
+  public long timeline() {
+    return timeline;
+  }
+
+  private boolean isOfTimeline(ViewCopy<?> copy) {
+    return copy.view().position().timeline() == timeline;
   }
 
   /// Counts a view with its present size, and closes those for which there is no room.
@@ -236,7 +268,7 @@ public final class Views implements AutoCloseable {
     ViewCopy<E> copy = subscription.copy();
     long nowNanos = context.clock().nanos();
     LastKnownPolicy limits = policy.get();
-    if (copy == null || !limits.accepts(demand, copy.age(nowNanos))) {
+    if (copy == null || !isOfTimeline(copy) || !limits.accepts(demand, copy.age(nowNanos))) {
       return Optional.empty();
     }
     if (copy.hasExpired(nowNanos)) {
@@ -260,11 +292,19 @@ public final class Views implements AutoCloseable {
     List<SavedView> saved = new ArrayList<>();
     subscriptions.forEach((key, subscription) -> {
       ViewCopy<?> copy = subscription.copy();
-      if (copy != null && !copy.hasExpired(nowNanos) && wanted.test(key.subject)) {
+      if (copy != null
+          && isOfTimeline(copy)
+          && !copy.hasExpired(nowNanos)
+          && wanted.test(key.subject)) {
         copy.saved(key.tokenHash, nowNanos).ifPresent(saved::add);
       }
     });
     return saved;
+  }
+
+  /// @throws RpcException if it is malformed
+  public static Subject<?> subjectOf(SavedView saved) {
+    return ViewEncoding.subject(saved.subject());
   }
 
   /// Adds a view from before a restart as a last known one, unless the agent has it already.
@@ -281,6 +321,7 @@ public final class Views implements AutoCloseable {
     subscription.restore(
         ViewCopy.restored(subject, saved, context.clock().nanos() - elapsed.toNanos()));
     if (subscriptions.putIfAbsent(key, subscription) == null) {
+      changed(subscription);
       count(key, subscription);
     }
   }

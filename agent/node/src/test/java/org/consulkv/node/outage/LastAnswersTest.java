@@ -24,10 +24,17 @@ class LastAnswersTest {
       new TokenLifetimes(
           secret -> CompletableFuture.completedFuture(Optional.ofNullable(lifetimes.get(secret))),
           time::nanos);
+  private long timeline = 1;
   private final AtomicInteger served = new AtomicInteger();
   private final LastAnswers answers =
       new LastAnswers(
-          Duration.ofHours(1), tokens, () -> 10_000, time, time, served::incrementAndGet);
+          Duration.ofHours(1),
+          tokens,
+          () -> timeline,
+          () -> 10_000,
+          time,
+          time,
+          served::incrementAndGet);
   private final FakeRead web = new FakeRead("alice", "web");
 
   @Test
@@ -51,6 +58,14 @@ class LastAnswersTest {
     assertThat(web.refused(answers)).isEqualTo("one 10s old");
     time.advance(Duration.ofSeconds(1));
     assertThat(web.refused(answers)).isEqualTo("failed");
+  }
+
+  @Test
+  void givesNoAnswerFromAnotherHistoryOfTheCluster() {
+    web.answered(answers, "one");
+    timeline = 2;
+    assertThat(web.refused(answers)).isEqualTo("failed");
+    assertThat(answers.save()).isEmpty();
   }
 
   @Test

@@ -12,6 +12,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.config.CacheConfig;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cache.CacheLimits;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.view.LastKnownPolicy;
+import org.consulkv.node.view.Servers;
+import org.consulkv.node.view.ViewContext;
+import org.consulkv.node.view.Views;
+import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,15 +39,61 @@ class SavedAnswersTest {
         new TokenLifetimes(
             _ -> CompletableFuture.completedFuture(Optional.of(Duration.ofHours(1))), time::nanos);
     final LastAnswers answers =
-        new LastAnswers(Duration.ofDays(1), tokens, () -> 100_000, time, time, () -> {});
+        new LastAnswers(Duration.ofDays(1), tokens, () -> 0, () -> 100_000, time, time, () -> {});
     final SavedAnswers saved;
 
     Run(String nodeId, String... prefixes) {
       saved =
           new SavedAnswers(
-              new LastKnownFile(folder), "dc1", nodeId, List.of(prefixes), tokens, answers, time);
+              new LastKnownFile(folder),
+              "dc1",
+              nodeId,
+              List.of(prefixes),
+              tokens,
+              answers,
+              noViews(),
+              time);
       saved.restore();
     }
+  }
+
+  /// The views of a real agent are saved in `LastKnownAnswersTest`.
+  private Views noViews() {
+    Servers unused =
+        new Servers() {
+          @Override
+          public CompletableFuture<Bytes> call(String method, Bytes request, Duration timeout) {
+            throw new AssertionError("no view was asked for");
+          }
+
+          @Override
+          public boolean areInReach() {
+            return false;
+          }
+
+          @Override
+          public long writes() {
+            return 0;
+          }
+
+          @Override
+          public int agents() {
+            return 1;
+          }
+        };
+    Metrics.Counter none = _ -> {};
+    var context =
+        new ViewContext(
+            unused,
+            time,
+            time,
+            new SystemRandomSource(),
+            Runnable::run,
+            CacheLimits.of(CacheConfig.DEFAULT, HeapShare.VIEWS),
+            new CacheCounters(none, none, none),
+            none,
+            none);
+    return new Views(context, () -> new LastKnownPolicy(Duration.ZERO, Duration.ZERO));
   }
 
   private Path saveWeb() throws IOException {

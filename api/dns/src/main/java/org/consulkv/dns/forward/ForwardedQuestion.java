@@ -21,20 +21,10 @@ record ForwardedQuestion(
     String domain,
     DnsConfig config) {
 
-  private static final Bytes LOOPBACK = Bytes.owning(new byte[] {127, 0, 0, 1});
-
   ForwardedQuestion {
     if (config.nodeTtl().isNegative()) {
       throw new IllegalArgumentException("the TTL of nodes is negative");
     }
-  }
-
-  /// The question without the client's id, cookie and address, so that all agents can share the
-  /// answer.
-  ForwardedQuestion anonymous() {
-    byte[] bytes = DnsQuery.read(message.shared(), tcp).orElseThrow().canonical();
-    return new ForwardedQuestion(
-        Bytes.owning(bytes), tcp, LOOPBACK, "", token, false, domain, config);
   }
 
   /// @param query the decoded message

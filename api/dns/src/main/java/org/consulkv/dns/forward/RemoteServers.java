@@ -1,7 +1,6 @@
 package org.consulkv.dns.forward;
 
 import static org.consulkv.dns.forward.DnsCalls.ASK;
-import static org.consulkv.dns.forward.DnsCalls.WATCH;
 
 import java.net.InetAddress;
 import java.time.Duration;
@@ -17,16 +16,8 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.forward.DnsCalls.DnsMessage;
 import org.consulkv.dns.forward.DnsCalls.LocalInstance;
-import org.consulkv.dns.forward.DnsCalls.ServiceWatch;
-import org.consulkv.dns.forward.DnsCalls.WatchedAnswer;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.TokenProblem;
-import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.node.cache.AgentCache;
-import org.consulkv.node.cache.CacheKey;
-import org.consulkv.node.cache.CacheLimits;
-import org.consulkv.node.cache.CachedResponse;
-import org.consulkv.node.cache.Fetcher.FetchResult;
 import org.consulkv.node.outage.LastKnown;
 import org.consulkv.node.outage.LocalInstances;
 import org.consulkv.node.router.RoutedCall;
@@ -41,11 +32,8 @@ public final class RemoteServers {
   /// DNS clients do not wait longer.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private static final int OVERHEAD_BYTES = 1024;
-
   private final Router router;
   private final Supplier<AgentConfig> config;
-  private final AgentCache<Bytes> cache;
   private final Supplier<String> token;
   private final TokenWarnings warnings;
   private final Optional<LastKnown> lastKnown;
@@ -68,10 +56,6 @@ public final class RemoteServers {
     this.token = token;
     warnings = new TokenWarnings(router::nanos);
     this.config = config;
-    cache =
-        router.cache(
-            CacheLimits.of(config.get().cache(), HeapShare.DNS_AGENT_CACHE),
-            RemoteServers::fetchResult);
   }
 
   /// Whether servers of the datacenter are known.
@@ -175,35 +159,6 @@ public final class RemoteServers {
         mayForward,
         now.node().domain(),
         now.dns().forwarded());
-  }
-
-  /// Returns the encoded response to a question about a service of this datacenter. It is cached,
-  /// and watched for changes.
-  public CompletableFuture<CachedResponse<Bytes>> cached(byte[] message, boolean tcp) {
-    Bytes question =
-        ASK.encodeRequest(
-            question(message, tcp, InetAddress.getLoopbackAddress(), false).anonymous());
-    return cache.watched(
-        new QuestionKey(question), index -> watch(question, index), 0, Duration.ZERO);
-  }
-
-  private record QuestionKey(Bytes question) implements CacheKey {
-    @Override
-    public long bytes() {
-      return question.length();
-    }
-  }
-
-  private CompletableFuture<Bytes> watch(Bytes question, long index) {
-    Bytes request = WATCH.encodeRequest(new ServiceWatch(question, index));
-    Duration maxWait = index == 0 ? TIMEOUT : TIMEOUT.plus(ForwardedQuestionHandler.MAX_WAIT);
-    return router.toServer(new RoutedCall(WATCH.name(), request, true, maxWait, router.nanos()));
-  }
-
-  private static FetchResult<Bytes> fetchResult(Bytes encoded) {
-    WatchedAnswer answer = WATCH.decodeResponse(encoded);
-    return new FetchResult<>(
-        answer.response(), answer.index(), (long) OVERHEAD_BYTES + encoded.length());
   }
 
   /// Returns the encoded response of the call.

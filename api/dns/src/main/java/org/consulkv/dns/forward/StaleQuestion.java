@@ -23,7 +23,7 @@ record StaleQuestion(
     Function<Boolean, CompletableFuture<Bytes>> sender)
     implements StaleRead {
   /// HAProxy repeats a question after 1 s, and other resolvers later.
-  private static final Duration TIMEOUT = Duration.ofMillis(800);
+  static final Duration TIMEOUT = Duration.ofMillis(800);
 
   /// The response depends on the length that the client accepts, but not on its address or flags.
   @Override

@@ -2,6 +2,7 @@ package org.consulkv.dns.forward;
 
 import java.time.Duration;
 import org.consulkv.config.DnsConfig;
+import org.consulkv.node.view.Demand;
 import org.consulkv.server.engine.log.QueryOptions;
 
 /// Translates `allow_stale` and `max_stale`.
@@ -19,6 +20,16 @@ public final class StalenessPolicy {
     return cached.isPositive() && cached.compareTo(config.maxStale()) < 0
         ? cached
         : config.maxStale();
+  }
+
+  /// How recent the view of a service must be.
+  static Demand demand(DnsConfig config) {
+    Demand.Level stale = config.useCache() ? Demand.Level.CACHED : Demand.Level.FOLLOWED;
+    return new Demand(
+        config.allowStale() ? stale : Demand.Level.LINEARIZABLE,
+        maxAge(config),
+        true,
+        StaleQuestion.TIMEOUT);
   }
 
   public static QueryOptions options(DnsConfig config) {

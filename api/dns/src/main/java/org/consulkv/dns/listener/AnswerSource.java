@@ -7,6 +7,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.forward.RemoteServers;
 import org.consulkv.dns.forward.ServiceResponses;
 import org.consulkv.dns.forward.TokenWarnings;
+import org.consulkv.dns.forward.ViewResponses;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.server.Server;
 
@@ -32,5 +33,7 @@ public sealed interface AnswerSource {
   /// Answers of servers, for a client agent.
   ///
   /// @param config returns the agent's current configuration
-  record Remote(Supplier<AgentConfig> config, RemoteServers servers) implements AnswerSource {}
+  /// @param views empty for a server that passes its questions on
+  record Remote(Supplier<AgentConfig> config, RemoteServers servers, Optional<ViewResponses> views)
+      implements AnswerSource {}
 }

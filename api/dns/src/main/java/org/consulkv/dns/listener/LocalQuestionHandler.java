@@ -100,7 +100,10 @@ final class LocalQuestionHandler implements QuestionHandler {
             .servers()
             .map(servers ->
                 new RemoteQuestionHandler(
-                    new AnswerSource.Remote(source.config(), servers), loop, transport, random));
+                    new AnswerSource.Remote(source.config(), servers, Optional.empty()),
+                    loop,
+                    transport,
+                    random));
     config = source.config().get();
     zone = Zone.of(config);
     options = StalenessPolicy.options(config.dns());

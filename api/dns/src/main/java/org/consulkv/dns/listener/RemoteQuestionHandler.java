@@ -3,16 +3,17 @@ package org.consulkv.dns.listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.forward.RemoteServers;
+import org.consulkv.dns.forward.ViewResponses;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
+import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
@@ -20,22 +21,24 @@ import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
+import org.consulkv.dns.message.TokenProblem;
 import org.consulkv.dns.recursion.Recursor;
-import org.consulkv.node.cache.CachedResponse;
 import org.consulkv.rpc.SocketTransport;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
-/// Answers the questions of one event loop on a client agent: forwards those about the agent's
-/// domains to servers, and asks recursors about other names.
+/// Answers the questions of one event loop on a client agent: those about services from its views.
+/// It forwards the others about the agent's domains to servers, and asks recursors about other
+/// names.
 ///
 /// Threading: confined to its event loop.
 final class RemoteQuestionHandler implements QuestionHandler {
   private final AnswerSource.Remote source;
   private final RecursionHandler recursion;
+  private final ExternalAliasResolver aliases;
   private final ForwardedAnswers forwarded;
-  private final RandomGenerator random;
+  private Lookup names;
   private AgentConfig config;
   private Zone zone;
   private final WaitingQuestions waiting;
@@ -47,12 +50,14 @@ final class RemoteQuestionHandler implements QuestionHandler {
       RandomGenerator random) {
     this.source = source;
     waiting = new WaitingQuestions(loop);
-    this.random = random;
+
     Recursor recursor = new Recursor(loop, transport, random);
     recursion = new RecursionHandler(recursor);
-    forwarded = new ForwardedAnswers(new ExternalAliasResolver(recursor, random));
+    aliases = new ExternalAliasResolver(recursor, random);
+    forwarded = new ForwardedAnswers(aliases);
     config = source.config().get();
     zone = Zone.of(config);
+    names = new Lookup(zone, QueryExecutor.NONE, 0);
   }
 
   @Override
@@ -70,8 +75,12 @@ final class RemoteQuestionHandler implements QuestionHandler {
       return;
     }
     PendingQuestion asked = new PendingQuestion(query.get(), record, bytes, sender, responder);
-    if (isCacheable(asked)) {
-      answerFromCache(asked);
+    Optional<String> service =
+        source
+            .views()
+            .flatMap(_ -> names.service(new Question(record.getName(), record.getType(), sender)));
+    if (service.isPresent()) {
+      answerFromView(service.get(), asked);
     } else if (zone.contains(asked.name()) || Zone.isReverse(asked.name())) {
       askServers(asked);
     } else {
@@ -97,55 +106,40 @@ final class RemoteQuestionHandler implements QuestionHandler {
     if (current != config) {
       config = current;
       zone = Zone.of(current);
+      names = new Lookup(zone, QueryExecutor.NONE, 0);
     }
   }
 
-  /// Not cached with access control, because a cached answer would remain after its permission was
-  /// revoked.
-  private boolean isCacheable(PendingQuestion asked) {
-    InetAddress asker = asked.query().asker(asked.sender());
-    return zone.config().useCache()
-        && !config.acl().enabled()
-        && new Lookup(zone, QueryExecutor.NONE, 0)
-            .isAboutService(new Question(asked.name(), asked.record().getType(), asker));
-  }
-
-  private void answerFromCache(PendingQuestion asked) {
-    CompletableFuture<CachedResponse<Bytes>> cached =
-        source.servers().cached(asked.query().general().canonical(), asked.query().tcp());
-    if (cached.isDone()) {
-      receiveCached(cached, asked);
+  private void answerFromView(String service, PendingQuestion asked) {
+    CompletableFuture<Optional<ViewResponses.Found>> found =
+        source.views().orElseThrow().find(zone, service, asked.query());
+    Consumer<CompletableFuture<Optional<ViewResponses.Found>>> then =
+        done ->
+            done.join().ifPresentOrElse(result -> reply(result, asked), () -> askServers(asked));
+    if (found.isDone()) {
+      then.accept(found);
     } else if (!waiting.await(
+        asked.responder().caller(), WaitingQuestions.LOCAL, () -> found, then)) {
+      fail(asked);
+    }
+  }
+
+  private void reply(ViewResponses.Found found, PendingQuestion asked) {
+    if (found.response().restricted()) {
+      source.servers().warnings().report(TokenProblem.RESTRICTED);
+    }
+    if (found.incomplete().isEmpty() || !ForwardedAnswers.mayBeIncomplete(zone, asked.record())) {
+      asked.reply(ResponseBuilder.addressed(found.response(), asked.query(), asked.record()));
+      return;
+    }
+    Answer answer = found.incomplete().get();
+    aliases.complete(
         asked.responder().caller(),
-        WaitingQuestions.LOCAL,
-        () -> cached,
-        _ -> receiveCached(cached, asked))) {
-      fail(asked);
-    }
-  }
-
-  private void receiveCached(
-      CompletableFuture<CachedResponse<Bytes>> cached, PendingQuestion asked) {
-    try {
-      CachedResponse<Bytes> found = cached.join();
-      Duration maxAge = zone.config().cacheMaxAge();
-      if (!maxAge.isZero() && found.age().compareTo(maxAge) > 0) {
-        askServers(asked);
-      } else {
-        DnsResponse general = DnsResponse.decode(found.answer());
-        answerCached(ResponseBuilder.addressed(general, asked.query(), asked.record()), asked);
-      }
-    } catch (IOException | RuntimeException _) {
-      fail(asked);
-    }
-  }
-
-  private void answerCached(DnsResponse cached, PendingQuestion asked) {
-    if (ForwardedAnswers.mayBeIncomplete(zone, asked.record())) {
-      relay(cached.written(Bytes.owning(asked.message()), random), asked);
-    } else {
-      asked.reply(cached);
-    }
+        zone.config(),
+        answer,
+        answer.externalTargets(zone),
+        asked.record().getType(),
+        complete -> asked.reply(found.builder().answer(asked.query(), asked.record(), complete)));
   }
 
   private void relay(Bytes answer, PendingQuestion asked) {
@@ -190,12 +184,12 @@ final class RemoteQuestionHandler implements QuestionHandler {
 
   /// Which servers the answer may depend on, as [WaitingQuestions] names them.
   private String destination(PendingQuestion asked) {
-    var lookup = new Lookup(zone, QueryExecutor.NONE, 0);
+
     var question = new Question(asked.name(), asked.record().getType(), asked.sender());
-    return lookup
+    return names
         .otherDatacenter(question)
         .orElseGet(() ->
-            lookup.query(question).isPresent() ? WaitingQuestions.QUERIES : WaitingQuestions.LOCAL);
+            names.query(question).isPresent() ? WaitingQuestions.QUERIES : WaitingQuestions.LOCAL);
   }
 
   private void fail(PendingQuestion asked) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.dns.lookup.Answer.Order;
@@ -85,6 +86,28 @@ public final class Lookup {
     return Zone.isReverse(question.name())
         ? new ReverseAnswers(zone).answer(catalogReader, question.name())
         : Optional.empty();
+  }
+
+  /// Answers a question [about a service][#service(Question)] from its instances alone.
+  ///
+  /// @param restricted whether the caller may not read all of them
+  /// @return empty if an alias leads to another name in the agent's domains
+  public Optional<Answer> answer(InstanceSet all, boolean restricted, Question question) {
+    var metAlias = new AtomicBoolean();
+    var aliases =
+        new AliasResolver(
+            zone,
+            1,
+            _ -> {
+              metAlias.set(true);
+              return Answer.empty(Rcode.NOERROR);
+            });
+    var name = (OfService) ParsedName.of(zone.labels(question.name()), question.type());
+    Answer answer = service(new InstanceAnswers(zone, aliases, soa, report), all, name, question);
+    return metAlias.get()
+        ? Optional.empty()
+        : Optional.of(
+            restricted && answer.rcode() == Rcode.NXDOMAIN ? answer.asRestricted() : answer);
   }
 
   /// Whether the caller may read everything that questions of this kind can find.
@@ -182,12 +205,8 @@ public final class Lookup {
               .node(name)
               .map(node -> new NodeAnswers(zone, aliases).answer(node, question))
               .orElseGet(this::missing);
-      case OfService(var service, var tag, var port, var _) ->
-          instances.answer(
-              atPort(usable(catalogReader.health(service), tag), port),
-              question,
-              zone.serviceTtl(service),
-              Order.ANY);
+      case OfService service ->
+          service(instances, catalogReader.health(service.service()), service, question);
       case OfConnect(var service, var _) ->
           instances.answer(
               usable(catalogReader.connectHealth(service), Optional.empty()),
@@ -203,6 +222,15 @@ public final class Lookup {
       case OfQuery(var nameOrId, var _) -> query(catalogReader, nameOrId, question, instances);
       case OfAddress(var hex) -> address(zone.inDomain(question.name()), hex);
     };
+  }
+
+  private Answer service(
+      InstanceAnswers answers, InstanceSet all, OfService name, Question question) {
+    return answers.answer(
+        atPort(usable(all, name.tag()), name.port()),
+        question,
+        zone.serviceTtl(name.service()),
+        Order.ANY);
   }
 
   private Answer missing() {

@@ -103,7 +103,7 @@ public final class DnsResponse {
     return with(DnsQuery.bit(Flags.TC), question, opt);
   }
 
-  /// Encodes the response for another agent, which then writes it for its clients.
+  /// Encodes the response for a client agent of release 1.0.0, which writes it for its clients.
   public Bytes encoded() {
     return ResponsePartsCodec.RESPONSE_PARTS.toBytes(
         new ResponseParts(
@@ -123,7 +123,7 @@ public final class DnsResponse {
     }
   }
 
-  /// Decodes a response of another agent.
+  /// Decodes a response as such an agent does.
   ///
   /// @throws IOException if it is malformed
   public static DnsResponse decode(Bytes encoded) throws IOException {

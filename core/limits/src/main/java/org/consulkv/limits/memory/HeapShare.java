@@ -74,8 +74,8 @@ public enum HeapShare {
   /// Encoded DNS responses of all event loops.
   DNS_ANSWERS(Scope.AGENT, 256, 0, 64),
 
-  /// Responses to the DNS questions that the agent has forwarded.
-  DNS_AGENT_CACHE(Scope.AGENT, 512, 32, 64),
+  /// The DNS responses that a client agent has built from its views.
+  DNS_AGENT_CACHE(Scope.AGENT, 2048, 32, 64),
 
   /// Responses to the DNS questions that other agents have forwarded.
   DNS_SERVICES(Scope.AGENT, 128, 0, 64);
