@@ -285,10 +285,13 @@ final class Subscription<E> {
     ViewUpdate update = CHANGES.decodeResponse(answer);
     if (update.denied()) {
       close();
-      onResize.accept(this);
       throw NoViewException.refused("the token may not read the view");
     }
     ViewCopy<E> next = ViewCopy.of(subject, base, update, now());
+    if (next.rowBytes() > context.limits().bytes().getAsLong() / 2) {
+      forget();
+      throw new RpcException(RpcException.Reason.REFUSED, "the view is too large for this agent");
+    }
     State<E> previous;
     State<E> current;
     synchronized (this) {
@@ -391,16 +394,22 @@ final class Subscription<E> {
     return isOutage ? NoViewException.outage(reason) : NoViewException.refused(reason);
   }
 
-  /// Forgets the view for good. Its readers start again.
-  void close() {
+  /// Drops the view, but remembers that it was refused.
+  private void forget() {
     State<E> previous;
     synchronized (this) {
-      closed = true;
       previous = state;
       state = new State<>(null, false, -1, new ChangeSignal());
     }
+    onResize.accept(this);
+    previous.replaced.signal();
+  }
+
+  /// Forgets the view for good. Its readers start again.
+  void close() {
+    closed = true;
     loop.close();
     cancelPoll();
-    previous.replaced.signal();
+    forget();
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -31,6 +32,7 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   private final ScriptedHealth health = new ScriptedHealth();
   private Optional<String> otherLeader = Optional.empty();
   private volatile boolean behind;
+  private Supplier<CompletableFuture<Void>> catchUp = () -> CompletableFuture.completedFuture(null);
 
   public DirectLog(StateMachine<R> machine) {
     this.machine = machine;
@@ -58,6 +60,11 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   /// Sets the leader that this log names while it follows.
   public synchronized void nameLeader(@Nullable String id) {
     otherLeader = Optional.ofNullable(id);
+  }
+
+  /// Makes barriers wait until a follower has applied what the leader has committed.
+  public synchronized void beforeBarrier(Supplier<CompletableFuture<Void>> action) {
+    catchUp = action;
   }
 
   /// Makes [#tryReadBarrier] report that entries are missing.
@@ -98,9 +105,7 @@ public final class DirectLog<R> implements ReplicatedLog<R> {
   @Override
   public synchronized CompletableFuture<Void> readBarrier() {
     LogException refused = sinceContact == null ? refusal() : failure;
-    return refused == null
-        ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(refused);
+    return refused == null ? catchUp.get() : CompletableFuture.failedFuture(refused);
   }
 
   private @Nullable LogException refusal() {

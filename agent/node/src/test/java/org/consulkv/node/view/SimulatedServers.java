@@ -1,0 +1,310 @@
+package org.consulkv.node.view;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.config.CacheConfig;
+import org.consulkv.node.cache.CacheCounters;
+import org.consulkv.node.cache.CacheLimits;
+import org.consulkv.node.cluster.ServerDirectory;
+import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.router.Router;
+import org.consulkv.node.router.RpcRateLimiter;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
+import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.state.Command;
+import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateImage;
+import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
+import org.consulkv.testkit.log.DirectLog;
+import org.consulkv.testkit.time.SeededRandomSource;
+import org.consulkv.testkit.time.VirtualTime;
+import org.jspecify.annotations.Nullable;
+
+/// Three real servers that apply one list of commands, each at its own pace, and the network
+/// between them and a client agent. Everything runs on the test's thread, in virtual time.
+@SuppressWarnings("CollectionUndefinedEquality") // calls are compared by identity
+final class SimulatedServers implements RpcClient, ServerDirectory {
+  /// The time after which a connection without heartbeats is closed.
+  static final Duration HEARTBEATS = Duration.ofSeconds(3);
+
+  final VirtualTime time = new VirtualTime();
+  final Executor executor = task -> time.after(Duration.ZERO, task);
+  final List<Member> members = new ArrayList<>();
+
+  /// The state after each committed command; the first is the empty one.
+  final List<Snapshot> states = new ArrayList<>();
+
+  long calls;
+  long answeredBytes;
+  private final Store committed = new Store();
+  private final List<Bytes> log = new ArrayList<>();
+  private final Supplier<Duration> delay;
+
+  /// @param delay of each message, and of each command on its way to a server
+  SimulatedServers(Supplier<Duration> delay) {
+    this.delay = delay;
+    states.add(committed.snapshot());
+    Stream.of("a", "b", "c").forEach(name -> members.add(new Member(name)));
+  }
+
+  void commit(Command command) {
+    log.add(CommandCodec.encode(command));
+    var _ = committed.apply(List.of(log.getLast()));
+    states.add(committed.snapshot());
+    int length = log.size();
+    members.forEach(member -> time.after(delay.get(), () -> member.applyUpTo(length)));
+  }
+
+  /// Restores a snapshot of this earlier state.
+  void restore(Snapshot earlier) {
+    var image = new ByteArrayOutputStream();
+    try {
+      StateImage.write(earlier, image);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    long upload = log.size();
+    commit(new RestoreCommand.Begin(upload));
+    commit(new RestoreCommand.Chunk(upload, 0, Bytes.owning(image.toByteArray())));
+    commit(new RestoreCommand.Commit(upload, 1));
+  }
+
+  void heal() {
+    for (Member member : members) {
+      member.isReachable = true;
+      member.findLeader();
+    }
+  }
+
+  /// A server.
+  final class Member {
+    boolean isReachable = true;
+    boolean knowsViews = true;
+    private final String name;
+    private final Set<CompletableFuture<Bytes>> open = new LinkedHashSet<>();
+    private Store store = new Store();
+    private DirectLog<Outcome> replica = new DirectLog<>(store);
+    private RpcMethods methods = new RpcMethods();
+    private int applied;
+    private Timers.@Nullable Scheduled aging;
+
+    Member(String name) {
+      this.name = name;
+      restart();
+    }
+
+    /// Loses its connections and all that it has not stored.
+    void restart() {
+      dropConnection(Duration.ZERO);
+      store = new Store();
+      replica = new DirectLog<>(store);
+      replica.nameLeader("leader");
+      replica.beforeBarrier(this::catchUp);
+      applied = 0;
+      findLeader();
+      var acl = new AclSettings(true, false, "dc1", "");
+      ServerConfig config =
+          ServerConfig.of(name, "6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11", "dc1", "127.0.0.1", acl);
+      Server server = Server.start(replica, store, time, time, new SeededRandomSource(1), config);
+      methods = new RpcMethods();
+      new ViewRpcHandler(server, methods.audit(), time, _ -> executor).addTo(methods);
+    }
+
+    private CompletableFuture<Void> catchUp() {
+      int readIndex = log.size();
+      Store own = store;
+      return CompletableFuture.runAsync(
+          () -> {
+            applyUpTo(readIndex);
+            if (applied < readIndex || !own.equals(store)) {
+              throw new LogException(LogException.Reason.NO_LEADER, "the leader was lost");
+            }
+          },
+          task -> time.after(delay.get(), task));
+    }
+
+    private void applyUpTo(int length) {
+      while (aging == null && applied < length) {
+        var _ = store.apply(List.of(log.get(applied++)));
+      }
+    }
+
+    void loseLeader() {
+      if (aging == null) {
+        replica.failWith(LogException.Reason.NO_LEADER);
+        age(Duration.ZERO);
+      }
+    }
+
+    private void age(Duration lastContact) {
+      replica.follow(lastContact);
+      aging = time.after(Duration.ofSeconds(1), () -> age(lastContact.plusSeconds(1)));
+    }
+
+    void findLeader() {
+      if (aging != null) {
+        aging.cancel();
+        aging = null;
+      }
+      replica.failWith(null);
+      replica.follow(Duration.ZERO);
+      applyUpTo(log.size());
+    }
+
+    void cutOff() {
+      isReachable = false;
+      dropConnection(HEARTBEATS);
+    }
+
+    /// @param noticed the time until the agent notices it
+    void dropConnection(Duration noticed) {
+      for (CompletableFuture<Bytes> call : List.copyOf(open)) {
+        time.after(
+            noticed, () -> call.completeExceptionally(new RpcException(Reason.LOST, "closed")));
+      }
+      open.clear();
+    }
+
+    private void send(String method, Bytes request, CompletableFuture<Bytes> call) {
+      if (!isReachable || !knowsViews) {
+        String reason = isReachable ? "unknown method " + method : "timed out";
+        time.after(
+            isReachable ? Duration.ZERO : Duration.ofSeconds(1),
+            () -> call.completeExceptionally(new RpcException(Reason.UNREACHABLE, reason)));
+        return;
+      }
+      open.add(call);
+      AsyncErrors.whenDone(call, (_, _) -> open.remove(call));
+      time.after(delay.get(), () -> receive(method, request, call));
+    }
+
+    private void receive(String method, Bytes request, CompletableFuture<Bytes> call) {
+      if (!open.contains(call)) {
+        return;
+      }
+      CompletableFuture<Bytes> answer =
+          AsyncErrors.attempt(() -> methods.handler(method).orElseThrow().answer(request));
+      AsyncErrors.whenDone(call, (_, _) -> answer.cancel(false));
+      AsyncErrors.whenDone(
+          answer, (bytes, failure) -> time.after(delay.get(), () -> reply(call, bytes, failure)));
+    }
+
+    private void reply(CompletableFuture<Bytes> call, @Nullable Bytes answer, Throwable failure) {
+      answeredBytes += answer == null ? 0 : answer.length();
+      if (open.contains(call) && answer != null) {
+        call.complete(answer);
+      } else if (open.contains(call)) {
+        call.completeExceptionally(failure);
+      }
+    }
+  }
+
+  /// Creates the views of a client agent that has just started.
+  Views newAgent(long seed, long limitBytes, LastKnownPolicy policy, Metrics.Counter resets) {
+    var random = new SeededRandomSource(seed);
+    var counters = new CacheCounters(_ -> {}, _ -> {}, _ -> {});
+    var router =
+        new Router(
+            this,
+            this,
+            Router.Leadership.NONE,
+            Router.RouterConfig.of("dc1", Duration.ofSeconds(7), () -> 1),
+            time,
+            time,
+            random,
+            RpcRateLimiter.NONE,
+            _ -> {},
+            counters);
+    var limits = new CacheLimits(4096, () -> limitBytes, Duration.ofDays(1), CacheConfig.DEFAULT);
+    return new Views(
+        new ViewContext(
+            Servers.of(router, () -> 1000),
+            time,
+            time,
+            random,
+            executor,
+            limits,
+            counters,
+            resets,
+            _ -> {}),
+        () -> policy);
+  }
+
+  @Override
+  public CompletableFuture<Bytes> call(
+      InetSocketAddress to, String method, Bytes request, Duration timeout) {
+    calls++;
+    var call = new CompletableFuture<Bytes>();
+    Timers.Scheduled expiry =
+        time.after(
+            timeout, () -> call.completeExceptionally(new RpcException(Reason.LOST, "timed out")));
+    AsyncErrors.whenDone(call, (_, _) -> expiry.cancel());
+    members.get(to.getPort()).send(method, request, call);
+    return call;
+  }
+
+  @Override
+  public InputStream exchange(InetSocketAddress to, String method, InputStream request) {
+    throw new RpcException(Reason.UNREACHABLE, "there are no streams here");
+  }
+
+  @Override
+  public List<ServerInfo> servers() {
+    return IntStream.range(0, members.size()).mapToObj(this::describe).toList();
+  }
+
+  private ServerInfo describe(int number) {
+    String name = members.get(number).name;
+    var address = InetSocketAddress.createUnresolved(name, number);
+    return new ServerInfo(name, name, "dc1", address, true, true, 0, false, "1", new TreeMap<>());
+  }
+
+  @Override
+  public List<ServerInfo> servers(String datacenter) {
+    return servers();
+  }
+
+  @Override
+  public List<String> datacenters() {
+    return List.of("dc1");
+  }
+
+  @Override
+  public Optional<ServerInfo> byId(String id) {
+    return servers().stream().filter(server -> server.id().equals(id)).findFirst();
+  }
+
+  @Override
+  public void onChange(Runnable listener) {}
+
+  @Override
+  public void close() {}
+}

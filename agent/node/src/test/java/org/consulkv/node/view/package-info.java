@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.node.view;
+
+import org.jspecify.annotations.NullMarked;
