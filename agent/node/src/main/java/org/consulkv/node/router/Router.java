@@ -37,6 +37,9 @@ import org.consulkv.server.engine.log.LeaderRetryPause;
 /// Threading: thread-safe. Futures complete on threads of the network and of timers, which must not
 /// be blocked. Cancelling a future cancels the call.
 public final class Router implements AutoCloseable {
+  /// Longer than the pauses between the calls that every agent makes in an outage.
+  private static final Duration UNREACHABLE_FOR = Duration.ofSeconds(25);
+
   private final RpcClient rpc;
   private final ServerDirectory directory;
   private final Leadership leadership;
@@ -56,7 +59,7 @@ public final class Router implements AutoCloseable {
 
   private final List<AgentCache<?>> caches = new ArrayList<>();
   private final AtomicLong writes = new AtomicLong();
-  private volatile boolean serversInReach = true;
+  private volatile long unreachableUntilNanos;
   private Scheduled nextRebalance;
   private boolean closed;
 
@@ -78,6 +81,7 @@ public final class Router implements AutoCloseable {
     this.leadership = leadership;
     this.config = config;
     this.clock = clock;
+    unreachableUntilNanos = clock.nanos();
     this.timers = timers;
     this.randomSource = randomSource;
     this.rateLimiter = rateLimiter;
@@ -101,14 +105,18 @@ public final class Router implements AutoCloseable {
         () -> new ServerCall(this, config.datacenter(), ServerCall.NO_SERVERS, routedCall).start());
   }
 
-  /// False from a call that has reached no server of this datacenter until one that does. A server
-  /// without a leader counts as reached.
+  /// False from a call that has reached no server of this datacenter until one that does, but for
+  /// at most 25 s. A server without a leader counts as reached.
   public boolean serversInReach() {
-    return serversInReach;
+    return clock.nanos() - unreachableUntilNanos >= 0;
   }
 
   void reportReach(boolean reached) {
-    serversInReach = reached;
+    if (!reached) {
+      unreachableUntilNanos = clock.nanos() + UNREACHABLE_FOR.toNanos();
+    } else if (!serversInReach()) {
+      unreachableUntilNanos = clock.nanos();
+    }
   }
 
   /// The number of writes that servers of this datacenter have answered. A view that was confirmed
