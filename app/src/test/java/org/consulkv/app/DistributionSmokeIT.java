@@ -214,6 +214,13 @@ class DistributionSmokeIT {
     assertThat(javaFlags("-XX:+Inline", "agent -server")).doesNotContain("MaxInlineLevel");
   }
 
+  @Test
+  void onlyAServerCompilesAheadFromTheRecordedProfiles() throws Exception {
+    assertThat(javaFlags("", "agent")).contains("-XX:-AOTReplayTraining");
+    assertThat(javaFlags("", "agent -dev")).contains("-XX:-AOTReplayTraining");
+    assertThat(javaFlags("", "agent -server")).doesNotContain("-XX:-AOTReplayTraining");
+  }
+
   /// The memory that is counted for large values depends on the size of G1's regions.
   @Test
   void namingTheCollectorOfTheRoleKeepsItsSettings() throws Exception {
