@@ -23,6 +23,13 @@ final class LongRows {
         FleetEvents.of(Integer.getInteger("agents", 1_000), Integer.getInteger("slowdown", 1)));
     var catalog = new LargeCatalog(Integer.getInteger("instances", 1_000_000));
     rows.put("million-instances", new MillionInstances(catalog, Integer.getInteger("watchers", 4)));
+    rows.put(
+        "starved-fleet",
+        StarvedFleet.of(
+            Integer.getInteger("agents", 30),
+            Integer.getInteger("quota", 40),
+            duration(Duration.ofSeconds(45)),
+            Long.getLong("seed", 1)));
     int checked = Integer.getInteger("keys", 10_000);
     rows.put("10000-keys-one-check", new KeysOfOneCheck(checked));
     rows.put(

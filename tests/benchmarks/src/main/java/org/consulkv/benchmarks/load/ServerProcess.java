@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.testkit.machine.FreePort;
 
 /// An agent that was started for a measurement, and its resource usage according to Linux.
 ///
@@ -130,6 +131,20 @@ final class ServerProcess implements AutoCloseable {
     return of(consul, "\"node_name\": \"client\", \"data_dir\": \"DATA\", " + join, freePort());
   }
 
+  /// An agent that logs the changes of members. It is the server if the two ports are equal.
+  static ServerProcess loggingMembers(Path consul, int lanPort, int serverLanPort)
+      throws IOException {
+    String role =
+        lanPort == serverLanPort
+            ? DURABLE + "\"bootstrap_expect\": 1, "
+            : "\"data_dir\": \"DATA\", \"retry_interval\": \"1s\", \"retry_join\": [\"127.0.0.1:"
+                + serverLanPort
+                + "\"], ";
+    String settings = role + "\"node_name\": \"n" + lanPort + "\", \"log_level\": \"info\", ";
+    // A starved agent binds late. By then, a connection may have taken an ephemeral port.
+    return of(consul, settings, lanPort, false, FreePort::next);
+  }
+
   /// A server of etcd from the `PATH`, which syncs writes like [#durable].
   static ServerProcess etcd() throws IOException {
     return etcd(List.of(freePort()));
@@ -161,30 +176,40 @@ final class ServerProcess implements AutoCloseable {
     return of(consul, server, lanPort, false);
   }
 
-  /// @param server settings that make it a server with a data directory; empty for `-dev`
   private static ServerProcess of(Path consul, String server, int lanPort, boolean https)
       throws IOException {
+    return of(consul, server, lanPort, https, ServerProcess::freePort);
+  }
+
+  private interface Ports {
+    int next() throws IOException;
+  }
+
+  /// @param server settings that make it a server with a data directory; empty for `-dev`
+  private static ServerProcess of(
+      Path consul, String server, int lanPort, boolean https, Ports ports) throws IOException {
     Path folder = Files.createTempDirectory("consul-benchmark");
-    int port = freePort();
-    int httpsPort = https ? freePort() : -1;
-    int dnsPort = freePort();
-    int serverPort = freePort();
+    int port = ports.next();
+    int httpsPort = https ? ports.next() : -1;
+    int dnsPort = ports.next();
+    int serverPort = ports.next();
     Path file = folder.resolve("agent.json");
     Files.writeString(
         file,
         String.format(
             Locale.ROOT,
-            "{%s\"bind_addr\": \"127.0.0.1\", \"disable_update_check\": true, \"log_level\":"
-                + " \"warn\", \"ports\": {\"http\": %d, \"https\": %d, \"dns\": %d, \"grpc\": -1,"
+            "{%s\"bind_addr\": \"127.0.0.1\", \"disable_update_check\": true,"
+                + " \"ports\": {\"http\": %d, \"https\": %d, \"dns\": %d, \"grpc\": -1,"
                 + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}%s}",
             server.replace("DATA", folder.resolve("data").toString())
+                + (server.contains("\"log_level\"") ? "" : "\"log_level\": \"warn\", ")
                 + (https ? createCertificate(consul, folder) : ""),
             port,
             httpsPort,
             dnsPort,
             serverPort,
             lanPort,
-            freePort(),
+            ports.next(),
             server.contains("\"limits\"")
                 ? ""
                 : ", \"limits\": {\"http_max_conns_per_client\": 15000,"
