@@ -2,8 +2,13 @@ package org.consulkv.node.view;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.node.view.ViewCalls.Instance;
+import org.consulkv.node.view.ViewCalls.InstanceCheck;
 import org.consulkv.node.view.ViewCalls.SubjectName;
 import org.consulkv.node.view.ViewCalls.ViewChanges;
 import org.consulkv.ports.rpc.RpcException;
@@ -14,9 +19,12 @@ import org.consulkv.server.engine.view.Position;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.server.keyvalue.kv.KeySubject;
-import org.consulkv.state.codec.MessageCodec;
+import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCodec;
+import org.consulkv.state.kv.KvEntry;
 import org.jspecify.annotations.Nullable;
 
 /// Converts subjects and views to the messages of `view_calls.proto`, and back.
@@ -48,33 +56,33 @@ final class ViewEncoding {
     };
   }
 
-  @SuppressWarnings("unchecked") // each subject has one type of rows
-  private static <E> MessageCodec<E> codec(Subject<E> subject) {
-    return (MessageCodec<E>)
-        (subject instanceof ServiceSubject ? ViewCalls.INSTANCE : KvCodec.KV_ENTRY);
-  }
-
   /// Encodes the changes since a position, or all rows if they are not known. Subscribers with the
   /// same position share the result.
   ///
   /// @return empty if that is longer than [#MAX_BYTES]
   static <E> Bytes sharedChanges(View<E> view, Position base) {
     return view.changesSince(base)
-        .map(changes -> view.shared(base, Bytes.class, () -> encode(view, changes, false)))
+        .map(changes -> view.shared(base, Bytes.class, () -> encode(view, changes, base)))
         .orElseGet(() -> view.shared(Position.NONE, Bytes.class, () -> allRows(view)));
   }
 
   /// @return empty if they are longer than [#MAX_BYTES]
   static <E> Bytes allRows(View<E> view) {
-    return encode(view, new Changes<>(view.rows(), List.of()), true);
+    return encode(view, new Changes<>(view.rows(), List.of()), Position.NONE);
   }
 
-  private static <E> Bytes encode(View<E> view, Changes<E> changes, boolean complete) {
-    MessageCodec<E> codec = codec(view.subject());
+  private static <E> Bytes encode(View<E> view, Changes<E> changes, Position base) {
+    boolean complete = base.equals(Position.NONE);
     List<Bytes> rows = new ArrayList<>(changes.changed().size());
     long length = 0;
     for (E row : changes.changed()) {
-      rows.add(codec.toBytes(row));
+      rows.add(
+          row instanceof Health instance
+              ? encode(
+                  instance,
+                  view.subject().id(row),
+                  !complete && view.existedAt(base, row) ? base.index() : -1)
+              : KvCodec.KV_ENTRY.toBytes((KvEntry) row));
       length += rows.getLast().length();
       if (length > MAX_BYTES) {
         return Bytes.EMPTY;
@@ -93,7 +101,7 @@ final class ViewEncoding {
       ViewChanges changes = ViewCalls.VIEW_CHANGES.decode(encoded.shared());
       List<E> rows = new ArrayList<>(changes.changed().size());
       for (Bytes row : changes.changed()) {
-        rows.add(codec(subject).decode(row.shared()));
+        rows.add(decodeRow(subject, base, row));
       }
       if (base != null) {
         return changes.complete()
@@ -107,5 +115,50 @@ final class ViewEncoding {
     } catch (IOException e) {
       throw new RpcException(Reason.REFUSED, "malformed view: " + e.getMessage(), e);
     }
+  }
+
+  /// @param knownIndex the subscriber has the parts that have not changed after it
+  private static Bytes encode(Health instance, Bytes id, long knownIndex) {
+    Optional<Service> service =
+        Optional.of(instance.service()).filter(it -> it.modifyIndex() > knownIndex);
+    return ViewCalls.INSTANCE.toBytes(
+        new Instance(
+            service.isPresent() ? Bytes.EMPTY : id,
+            Optional.of(instance.node()).filter(it -> it.modifyIndex() > knownIndex),
+            service,
+            instance.checks().stream()
+                .map(check ->
+                    check.modifyIndex() > knownIndex
+                        ? new InstanceCheck("", Optional.of(check))
+                        : new InstanceCheck(check.id(), Optional.empty()))
+                .toList()));
+  }
+
+  @SuppressWarnings("unchecked") // each subject has one type of rows
+  private static <E> E decodeRow(Subject<E> subject, @Nullable View<E> base, Bytes row)
+      throws IOException {
+    return (E)
+        (subject instanceof ServiceSubject
+            ? instance(ViewCalls.INSTANCE.decode(row.shared()), (View<Health>) base)
+            : KvCodec.KV_ENTRY.decode(row.shared()));
+  }
+
+  private static Health instance(Instance sent, @Nullable View<Health> base) throws IOException {
+    Bytes id = sent.service().map(ServiceSubject::idOf).orElse(sent.id());
+    Optional<Health> known = base == null ? Optional.empty() : base.row(id);
+    Map<String, Check> knownChecks = new HashMap<>();
+    known.ifPresent(it -> it.checks().forEach(check -> knownChecks.put(check.id(), check)));
+    List<Check> checks = new ArrayList<>(sent.checks().size());
+    for (InstanceCheck check : sent.checks()) {
+      checks.add(part(check.check(), Optional.ofNullable(knownChecks.get(check.id()))));
+    }
+    return new Health(
+        part(sent.node(), known.map(Health::node)),
+        part(sent.service(), known.map(Health::service)),
+        List.copyOf(checks));
+  }
+
+  private static <T> T part(Optional<T> sent, Optional<T> known) throws IOException {
+    return sent.or(() -> known).orElseThrow(() -> new IOException("an instance lacks a part"));
   }
 }

@@ -1,30 +1,34 @@
 package org.consulkv.benchmarks.fleet;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.LogLevel;
-import org.consulkv.dns.forward.RemoteServers;
+import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.node.RunningAgent;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentIdentity;
 import org.consulkv.node.log.LogControl;
 import org.consulkv.node.log.LogStream;
+import org.consulkv.node.view.Demand;
+import org.consulkv.node.view.ViewReads;
+import org.consulkv.node.view.Views;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.discovery.catalog.ServiceSubject;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.view.CurrentView;
+import org.consulkv.server.keyvalue.kv.KvReads;
+import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 
 /// A client agent without files, and the applications on its machine: two instances of the service
@@ -35,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class LightAgent implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /// For the SRV records of `web.service.consul`.
-  private static final byte[] QUESTION =
-      "\0\1\1\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1".getBytes(ISO_8859_1);
+  private static final ServiceSubject WEB = new ServiceSubject("web");
+  private static final Demand DNS =
+      new Demand(Demand.Level.FOLLOWED, QueryOptions.ANY_AGE, true, Duration.ofSeconds(5));
 
   private static final String SERVICE =
       """
@@ -48,9 +52,9 @@ final class LightAgent implements AutoCloseable {
   private final Timers timers;
   private final LongAdder failures;
   private final RunningAgent agent;
-  private final RemoteServers dns;
-  private final Watch key;
-  private final @Nullable Watch instances;
+  private final Views views;
+  private final Watch<?> key;
+  private final @Nullable Watch<?> instances;
   private volatile int port = Fleet.FIRST_PORT;
   private volatile boolean closed;
 
@@ -70,9 +74,11 @@ final class LightAgent implements AutoCloseable {
     var dependencies =
         new AgentDependencies(identity, new NoLog(), this::load, new SystemClock(), timers, random);
     agent = RunningAgent.startEmbedded(load(), dependencies, network);
-    dns = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns, agent.lastKnown());
-    key = new Watch(agent, "/v1/kv/" + Fleet.KEY, timers, failures);
-    instances = loadBalancer ? new Watch(agent, Fleet.INSTANCES, timers, failures) : null;
+    views = agent.views().orElseThrow();
+    var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());
+    key = new Watch<>(reads, new KvReads.Get(Key.of(Fleet.KEY)), timers, failures);
+    instances =
+        loadBalancer ? new Watch<>(reads, new CurrentView<>(WEB, null), timers, failures) : null;
     timers.after(Duration.ofNanos(random.below(INTERVAL.toNanos())), this::tick);
   }
 
@@ -91,8 +97,7 @@ final class LightAgent implements AutoCloseable {
     }
     agent.registrations().heartbeat("service:web-1", CheckStatus.PASSING, "");
     agent.registrations().heartbeat("service:web-2", CheckStatus.PASSING, "");
-    CompletableFuture<Bytes> answer =
-        dns.ask(Optional.empty(), QUESTION.clone(), false, InetAddress.getLoopbackAddress());
+    CompletableFuture<?> answer = views.get(WEB, "", DNS);
     var _ =
         answer.whenComplete((_, failure) -> {
           if (failure != null && !closed) {

@@ -86,7 +86,9 @@ public final class FleetEvents {
                   "-XX:+UseCompactObjectHeaders",
                   "-XX:+ExitOnOutOfMemoryError",
                   "-Xms1g",
-                  "-Xmx" + (1024 + (long) agents * agents / 256) + "m",
+                  // The agents divide the shares of one heap, and each needs a view of all
+                  // instances.
+                  "-Xmx" + Math.min(1024 + (long) agents * agents / 16, 16_384) + "m",
                   "--enable-native-access=ALL-UNNAMED",
                   "--sun-misc-unsafe-memory-access=allow",
                   "-Dio.netty.leakDetection.level=disabled",

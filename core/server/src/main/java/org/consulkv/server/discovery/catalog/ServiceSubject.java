@@ -18,6 +18,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
 
 /// The instances of a service, each with its node and checks.
@@ -45,7 +46,12 @@ public record ServiceSubject(String name) implements Subject<Health> {
 
   @Override
   public Bytes id(Health instance) {
-    return Index.nameKey(instance.service().node(), instance.service().id());
+    return idOf(instance.service());
+  }
+
+  /// The id of an instance's row.
+  public static Bytes idOf(Service instance) {
+    return Index.nameKey(instance.node(), instance.id());
   }
 
   @Override

@@ -108,6 +108,15 @@ final class Revisions {
     return Optional.of(changes(touched, rows));
   }
 
+  /// Whether a predecessor had a row with this id, which this view has.
+  boolean existedAt(Position base, Bytes id) {
+    boolean existed = true;
+    for (int i = 0; i < steps.size() && steps.get(i).from >= base.index(); i++) {
+      existed = steps.get(i).touched.getOrDefault(id, existed);
+    }
+    return existed;
+  }
+
   <E> Changes<E> changesSince(Revisions earlier, List<E> rows) {
     return changesSince(earlier.position, rows)
         .orElseGet(() -> changes(differences(earlier), rows));

@@ -122,6 +122,11 @@ public final class View<E> {
     return revisions.changesSince(base, rows);
   }
 
+  /// Whether a row of [#changesSince(Position)] has replaced one, and is not new.
+  public boolean existedAt(Position base, E row) {
+    return revisions.existedAt(base, subject.id(row));
+  }
+
   /// The differences to any earlier view of the same subject and timeline.
   public Changes<E> changesSince(View<E> earlier) {
     return revisions.changesSince(earlier.revisions, rows);
