@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -126,6 +127,32 @@ class AgentWatchesTest {
       assertThat(firstLine(folder.resolve("change")))
           .startsWith("[{\"Type\":\"put\"")
           .contains("\"Key\":\"w/a\"");
+    }
+  }
+
+  @Test
+  void passesTheChangedInstanceOfAServiceToAProgram() throws Exception {
+    String settings =
+        """
+        watches = [{
+          type = "service", service = "web", tag = "v1", changes = true
+          handler = "cd %s; cat > new; if [ -e state ]; then mv new change; else mv new state; fi"
+        }]
+        """
+            .formatted(folder);
+    try (TestAgent one = new TestAgent(settings)) {
+      Await.until(() -> Files.exists(folder.resolve("state")));
+      for (String tag : List.of("v2", "v1")) {
+        one.put(
+            "/v1/agent/service/register",
+            "{\"Name\": \"web\", \"ID\": \"%s\", \"Tags\": [\"%1$s\"]}".formatted(tag));
+      }
+      Await.until(() -> Files.exists(folder.resolve("change")));
+
+      assertThat(firstLine(folder.resolve("change")))
+          .startsWith("[{\"Type\":\"put\"")
+          .contains("\"ServiceID\":\"v1\"")
+          .doesNotContain("\"v2\"");
     }
   }
 

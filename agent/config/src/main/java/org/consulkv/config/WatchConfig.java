@@ -7,7 +7,7 @@ import java.util.Map;
 /// One entry of `watches`. An empty string means "not set".
 ///
 /// @param tags for the type `service`: instances must have all of these tags
-/// @param changes for the type `keyprefix`: whether the handler receives single changes
+/// @param changes for `keyprefix` and `service`: whether the handler receives single changes
 /// @param handler what to run for every change
 public record WatchConfig(
     String type,

@@ -90,9 +90,11 @@ final class WatchConfigBuilder {
               + Choices.hint(type, new TreeSet<>(TYPES)));
     }
     requireSubject(block, type);
-    if (block.flag("changes") && (!type.equals("keyprefix") || !block.text("filter").isEmpty())) {
+    boolean isWholePrefix = type.equals("keyprefix") && block.text("filter").isEmpty();
+    if (block.flag("changes") && !isWholePrefix && !type.equals("service")) {
       throw new ConfigException(
-          block.path() + ": changes requires the type keyprefix and no filter");
+          block.path()
+              + ": changes requires the type keyprefix and no filter, or the type service");
     }
     return new WatchConfig(
         type,

@@ -62,6 +62,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.session.SessionRoutes;
 import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.http.status.StatusRoutes;
+import org.consulkv.http.stream.InstancePolls;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
@@ -313,7 +314,8 @@ public final class HttpServer implements AutoCloseable {
     new AuthorizeRoutes(reading).addTo(routes);
     new EventRoutes(reading, agent.events()).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
-    new HealthRoutes(reading, config.streaming()).addTo(routes);
+    var changes = new InstancePolls(reading, agent.server().map(it -> it.capabilities().views()));
+    new HealthRoutes(reading, changes, config.streaming()).addTo(routes);
     new RegisterRoutes(config.datacenter(), agent.maintenance()).addTo(routes);
     new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);

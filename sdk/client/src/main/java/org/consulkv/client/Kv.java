@@ -191,7 +191,8 @@ public final class Kv {
   /// Reports the current entries below a prefix before it returns, and then every write once and in
   /// order from another thread, also across reconnections. Consul does not support this.
   public Subscription stream(String prefix, Consumer<? super KvChanges> listener) {
-    return new KvStream(transport, prefixPath(prefix) + "?recurse").start(background, listener);
+    return ChangeStream.ofKeys(transport, prefixPath(prefix) + "?recurse")
+        .start(background, listener);
   }
 
   /// Returns the keys of a folder as a record that follows their changes. The component `maxItems`

@@ -47,7 +47,7 @@ public final class PassingKeys {
 
   /// Like [Kv#stream].
   public Subscription stream(String prefix, Consumer<? super KvChanges> listener) {
-    return new KvStream(transport, tree(prefix)).start(background, listener);
+    return ChangeStream.ofKeys(transport, tree(prefix)).start(background, listener);
   }
 
   /// Returns a load balancer for the keys below a prefix whose values have the form `host:port`. It

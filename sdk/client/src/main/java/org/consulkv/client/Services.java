@@ -78,6 +78,15 @@ public final class Services {
     return background.watch(transport, target(service, tags), Services::instances, listener);
   }
 
+  /// Reports the healthy instances with all these tags before it returns, and then those that come,
+  /// change or go, from another thread and also across reconnections. Unlike with [#watch], the
+  /// other instances are not sent again. It needs consul-kv 1.1.
+  public Subscription stream(
+      String service, Consumer<? super ServiceChanges> listener, String... tags) {
+    return ChangeStream.ofInstances(transport, target(service, tags) + "&changes")
+        .start(background, listener);
+  }
+
   /// Returns a load balancer for the healthy instances with all these tags.
   public LoadBalancer balancer(String service, String... tags) {
     return new LoadBalancer(listener -> watch(service, listener, tags));
@@ -162,7 +171,7 @@ public final class Services {
     return response.list(Services::instance);
   }
 
-  private static ServiceInstance instance(Json health) {
+  static ServiceInstance instance(Json health) {
     Json service = health.get("Service");
     String host = service.get("Address").text();
     Map<String, Integer> ports = new HashMap<>();

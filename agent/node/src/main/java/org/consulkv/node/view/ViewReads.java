@@ -201,8 +201,12 @@ public final class ViewReads {
           return;
         }
         ViewAnswer<View<E>> found = future.join();
+        if (found.source() == Source.LAST_KNOWN && !read.acceptsLastKnown()) {
+          throw NoViewException.outage("no server answers");
+        }
         View<E> view = found.value();
         if (blocks
+            && !read.isOutdatedBy(view)
             && !(view.index() < options.index() && options.index() < view.head().restoreIndex())) {
           park(subscription, found);
         } else {

@@ -15,8 +15,8 @@ import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 
-/// Follows the stream of changes below a key prefix. The handler receives lists of events: the
-/// changes of one write, or the whole state from `reset` to `sync`. After a failure of the
+/// Follows the stream of changes of a key prefix or a service. The handler receives lists of
+/// events: one group of changes, or the whole state from `reset` to `sync`. After a failure of the
 /// connection or the handler, the stream resumes behind the last list that was handled.
 ///
 /// Threading: confined to one thread.
@@ -41,7 +41,7 @@ public final class ChangeWatcher {
     void handle(ClientError error, Duration backoff) throws InterruptedException;
   }
 
-  /// @param query of the type `keyprefix`
+  /// @param query of the type `keyprefix` or `service`
   public ChangeWatcher(
       Client client,
       WatchQuery query,
@@ -54,7 +54,9 @@ public final class ChangeWatcher {
         handler,
         (error, backoff) -> {
           errors.print(
-              "[ERR] consul.watch: Watch (type: keyprefix) errored: "
+              "[ERR] consul.watch: Watch (type: "
+                  + query.type()
+                  + ") errored: "
                   + error.text()
                   + ", retry in "
                   + backoff.toSeconds()
@@ -78,7 +80,7 @@ public final class ChangeWatcher {
     while (true) {
       try (Response response =
           query
-              .request(client, "")
+              .requestChanges(client)
               .header("Accept", NDJSON)
               .header("Last-Event-ID", lastId)
               .send()) {
@@ -116,6 +118,9 @@ public final class ChangeWatcher {
       switch (event.text("Type")) {
         case "error" -> throw new ClientError(event.text("Message"));
         case "reset", "put", "delete", "sync" -> events.add(event);
+        case "result" ->
+            throw new CommandError(
+                "The agent does not support streams of these changes; upgrade it");
         case "threshold" -> {
           if (event.isTrue("BelowThreshold")) {
             client.usage().reportBelowThreshold();

@@ -26,7 +26,7 @@ public final class Watch extends ClientCommand {
   private static final Duration URL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Flag changes =
-      flags.toggle("changes", "Delivers each change instead of all keys; not with -filter");
+      flags.toggle("changes", "Delivers each change instead of all keys or instances");
   private final Flag url =
       flags.string("url", "URL", "Posts the JSON to this URL instead of running a program");
   private final Flag filter =
@@ -80,7 +80,7 @@ public final class Watch extends ClientCommand {
           keyprefix      keys under a prefix; needs -prefix; accepts -passing, -changes
           nodes          the nodes in the catalog
           services       the names and tags of all services
-          service        instances; needs -service; accepts -tag and -passing
+          service        instances; needs -service; accepts -tag, -passing, -changes
           checks         health checks; accepts either -service or -state
           event          events from "consul event"; accepts -name
           agent_service  one instance on this agent; needs -service_id
@@ -89,6 +89,7 @@ public final class Watch extends ClientCommand {
         """,
         "consul watch -type=key -key=app/color ./apply-color.sh",
         "consul watch -type=keyprefix -prefix=app/ -changes",
+        "consul watch -type=service -service=web -passing -changes",
         "consul watch -type=keyprefix -prefix=backends/ -passing ./reload-proxy.sh");
   }
 
@@ -189,8 +190,9 @@ public final class Watch extends ClientCommand {
   }
 
   private void checkExtensions(List<String> program) {
-    if (changes.isOn() && (!type.text().equals("keyprefix") || !filter.text().isEmpty())) {
-      throw new CommandError("-changes requires -type=keyprefix and no -filter");
+    boolean isWholePrefix = type.text().equals("keyprefix") && filter.text().isEmpty();
+    if (changes.isOn() && !isWholePrefix && !type.text().equals("service")) {
+      throw new CommandError("-changes requires -type=keyprefix and no -filter, or -type=service");
     }
     if (!url.text().isEmpty() && (!url.text().matches("https?://.+") || !program.isEmpty())) {
       throw new CommandError("-url requires an http:// or https:// URL and no program");

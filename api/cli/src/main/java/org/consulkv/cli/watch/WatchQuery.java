@@ -90,6 +90,12 @@ public final class WatchQuery {
     return spec.filter().isEmpty() ? request : request.param("filter", spec.filter());
   }
 
+  /// Returns the request for a stream of changes, without its headers.
+  Request requestChanges(Client client) {
+    Request request = request(client, "");
+    return isKeys() ? request : request.param("changes", "");
+  }
+
   /// Returns the index or hash that identifies a response.
   String cursor(Response response) {
     return response.header(byHash() ? "X-Consul-ContentHash" : "X-Consul-Index");

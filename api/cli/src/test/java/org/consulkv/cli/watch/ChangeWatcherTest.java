@@ -83,6 +83,14 @@ class ChangeWatcherTest {
   }
 
   @Test
+  void failsIfTheAgentSendsWholeResultsOfAService() {
+    agent.on("GET /v1/health/service/web?changes=", 200, "{\"Type\":\"result\"}", NDJSON);
+
+    assertThat(shell.run("watch", "-type=service", "-service=web", "-changes")).isEqualTo(1);
+    assertThat(shell.err()).contains("does not support streams of these changes");
+  }
+
+  @Test
   void asksForPassingKeysWithEitherFlag() {
     agent.on("GET /v1/kv/w/?passing=1&recurse=", 404, "").on("GET /v1/kv/w?passing=1", 404, "");
 

@@ -19,6 +19,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.http.stream.InstancePolls;
 import org.consulkv.server.cluster.condition.ThresholdReport;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogReads;
@@ -91,11 +92,13 @@ public final class HealthRoutes {
       };
 
   private final ReadHandler reading;
+  private final InstancePolls changes;
   private final boolean streaming;
 
   /// @param streaming whether to return the headers of Consul's streaming backend where Consul uses
   ///   it
-  public HealthRoutes(ReadHandler reading, boolean streaming) {
+  public HealthRoutes(ReadHandler reading, InstancePolls changes, boolean streaming) {
+    this.changes = changes;
     this.reading = reading;
     this.streaming = streaming;
   }
@@ -156,6 +159,7 @@ public final class HealthRoutes {
                     "List the instances of a service with their checks",
                     ApiType.INSTANCE.list())
                 .takes(INSTANCE_OPTIONS)
+                .takes(Parameter.CHANGES)
                 .with(Route.Trait.VIEWED),
             routes
                 .at("/v1/health/connect/{service}")
@@ -237,6 +241,10 @@ public final class HealthRoutes {
                 ? list(request, CatalogSelectors.HEALTH)
                 : detailed.unfiltered(CatalogSelectors.HEALTH),
             addresses(request));
+    if (request.query().has(Parameter.CHANGES)) {
+      changes.answer(request, options, read);
+      return;
+    }
     if (detailed != null) {
       var details = new HealthDetails.Instances(read, detailed.filter());
       reading.answer(

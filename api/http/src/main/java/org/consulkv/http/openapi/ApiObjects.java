@@ -190,11 +190,12 @@ final class ApiObjects {
       case KV_SYNC_ENTRY -> fields(STRING, "Key").with(BASE64, "Value").with(UINT64, "Flags");
       case KV_SYNCED -> fields(INT, "Index", "Written", "Deleted");
       case STREAM_EVENT ->
-          fields(STRING, "Type", "ID", "Message")
+          fields(STRING, "Type", "ID", "Message", "Node", "ServiceID")
               .with(UINT64, "Index")
               .with(INT, "Status", "Position", "PrevIndex")
               .with(BOOL, "Filtered", "Last")
               .with(ApiType.ANY, "Result")
+              .with(ApiType.INSTANCE, "Instance")
               .include(ApiType.KV_ENTRY);
       case TXN_OPERATION ->
           fields(ApiType.KV_OPERATION.nullable(), "KV")

@@ -115,7 +115,7 @@ public final class ApiRequest implements Admission {
     read.begin(receiver);
     try {
       read.query = QueryString.of(readTarget);
-      api.gateway().admit(read.enclose(true), placement(), read);
+      api.gateway().admit(read.enclose(true), read.placement(), read);
     } catch (QueryString.Malformed e) {
       read.sendError(e);
     }

@@ -32,6 +32,10 @@ public enum Parameter {
       INT,
       "Changes nothing, with status 409, if a key has changed since the list of the prefix had this"
           + " index."),
+  CHANGES(
+      "changes",
+      FLAG,
+      "In a stream, sends each instance that comes, changes or goes instead of whole results."),
   CHECK(
       "check",
       STRING,

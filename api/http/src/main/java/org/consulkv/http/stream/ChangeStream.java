@@ -8,19 +8,28 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 
-/// A stream of the changes below a key prefix. Servers answer its polls with encoded events
-/// ([ChangePoll]).
+/// A stream of the changes below a key prefix, or of a service. Its polls are answered with encoded
+/// events ([ChangePoll], [InstancePolls]).
 ///
 /// Threading: confined to the connection's event loop.
 final class ChangeStream extends EventStream {
-  private static final Set<String> REPLACED = Set.of("index", "wait");
+  private static final Set<String> REPLACED = Set.of("index", "wait", "cached");
+
+  /// Marks the response to a poll that has read much more than the changes.
+  static final String COSTLY_NAME = "X-Consul-Stream-Costly";
+
+  private static final Response.HeaderName COSTLY = Response.HeaderName.of(COSTLY_NAME);
 
   /// With one of these, a read returns something else than all current entries below the prefix.
   private static final List<String> OTHER_RESULTS =
       List.of("keys", "at", "limit", "cursor", "count", "depth", "filter");
 
+  private final boolean ofService;
+  private boolean wasCostly;
+
   ChangeStream(ApiRequest request, EventFormat format) {
     super(request, format);
+    ofService = isOfService(request);
     String header = request.header(LAST_EVENT_ID);
     String index = request.query().first(Parameter.INDEX);
     position =
@@ -30,6 +39,15 @@ final class ChangeStream extends EventStream {
   }
 
   static boolean isRequested(ApiRequest request) {
+    return isOfPrefix(request) || isOfService(request);
+  }
+
+  private static boolean isOfService(ApiRequest request) {
+    return request.route().path().equals("/v1/health/service/")
+        && request.query().has(Parameter.CHANGES);
+  }
+
+  private static boolean isOfPrefix(ApiRequest request) {
     return request.route().path().equals("/v1/kv/")
         && request.query().has(Parameter.RECURSE)
         && OTHER_RESULTS.stream().noneMatch(request.query()::has);
@@ -38,17 +56,18 @@ final class ChangeStream extends EventStream {
   /// The value of `index` does not matter: it marks the poll as a blocking query.
   @Override
   String parameters(boolean blocks) {
-    return (blocks ? "index=1&" : "")
+    return (blocks || ofService ? "index=1&" : "")
+        + (ofService && !blocks ? InstancePolls.AT_ONCE + "&" : "")
         + (ChangePoll.AFTER + "=" + position + "&")
         + (ChangePoll.FORMAT + "=" + format.name() + "&")
         + request.query().rawWithout(REPLACED);
   }
 
-  /// A poll for passing keys reads the whole prefix, and the next one is another query, so the
-  /// pause of large blocking queries does not apply.
+  /// A poll for passing keys or of a service reads all of them, and the next one is another query,
+  /// so the pause of large blocking queries does not apply.
   @Override
   boolean pausesAfterChanges() {
-    return request.query().has(Parameter.PASSING_KEY);
+    return ofService ? wasCostly : request.query().has(Parameter.PASSING_KEY);
   }
 
   @Override
@@ -65,6 +84,7 @@ final class ChangeStream extends EventStream {
       return;
     }
     position = id;
+    wasCostly = !reply.headerValue(COSTLY).isEmpty();
     if (reply.isLong()) {
       transfer(reply, reply::writeBodyTo, this::proceed);
     } else {

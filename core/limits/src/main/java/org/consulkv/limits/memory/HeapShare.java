@@ -56,7 +56,8 @@ public enum HeapShare {
   /// The queries of requests with `?cached`.
   CACHED_READS(Scope.AGENT, 512, 0, 16),
 
-  /// The names of the keys that were sent to streams of passing keys.
+  /// The names of the keys that were sent to streams of passing keys; on a client agent, those of
+  /// the instances that were sent to streams of services.
   PASSING_SETS(Scope.AGENT, 256, 0, 32),
 
   /// Responses to forwarded requests with `?cached`.

@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.LoadBalancer;
+import org.consulkv.client.ServiceChanges;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.client.Subscription;
 import org.consulkv.junit.ConsulTest;
@@ -39,6 +42,29 @@ class ServicesTest {
         .containsExactly("http://[::1]:1/");
     one.close();
     Await.until(() -> balancer.instances().equals(List.of(TWO)));
+  }
+
+  @Test
+  void streamsOnlyTheInstancesThatComeAndGo(ConsulClient client) throws InterruptedException {
+    client.services().register(TWO);
+    Await.until(() -> client.services().healthy("web").contains(TWO));
+    BlockingQueue<ServiceChanges> groups = new LinkedBlockingQueue<>();
+    client.services().stream("web", groups::add);
+    ServiceChanges state = groups.remove();
+    assertThat(state.reset()).isTrue();
+    assertThat(state.written().values()).containsExactly(TWO);
+
+    Subscription one = client.services().register(ONE);
+    ServiceChanges added = groups.take();
+    one.close();
+    ServiceChanges removed = groups.take();
+    while (removed.deleted().isEmpty()) { // a heartbeat may have changed a check
+      removed = groups.take();
+    }
+
+    assertThat(added.reset()).isFalse();
+    assertThat(added.written().values()).containsExactly(ONE);
+    assertThat(removed.deleted()).isEqualTo(added.written().keySet());
   }
 
   @Test

@@ -56,6 +56,10 @@ public record ServiceSubject(String name) implements Subject<Health> {
 
   @Override
   public long revision(Health instance) {
+    return revisionOf(instance);
+  }
+
+  static long revisionOf(Health instance) {
     long revision = RowHasher.mix(0, instance.node().modifyIndex());
     revision = RowHasher.mix(revision, instance.service().modifyIndex());
     for (Check check : instance.checks()) {

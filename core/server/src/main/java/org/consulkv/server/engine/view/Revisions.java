@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +37,21 @@ final class Revisions {
 
   /// @param earlier null if there is no predecessor
   <E> Revisions(Subject<E> subject, Position position, List<E> rows, @Nullable Revisions earlier) {
+    this(subject, subject::id, position, rows, earlier);
+  }
+
+  /// @param id replaces that of the subject
+  <E> Revisions(
+      Subject<E> subject,
+      Function<E, Bytes> id,
+      Position position,
+      List<E> rows,
+      @Nullable Revisions earlier) {
     this.position = position;
     ids = new Bytes[rows.size()];
     revisions = new long[rows.size()];
     for (int i = 0; i < ids.length; i++) {
-      ids[i] = subject.id(rows.get(i));
+      ids[i] = id.apply(rows.get(i));
       revisions[i] = subject.revision(rows.get(i));
     }
     steps =

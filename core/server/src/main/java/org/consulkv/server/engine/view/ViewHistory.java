@@ -2,7 +2,10 @@ package org.consulkv.server.engine.view;
 
 import java.lang.ref.SoftReference;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -20,7 +23,11 @@ public final class ViewHistory {
   private final BoundedCache<Key, Entry<?>> entries;
 
   /// @param generation see [Store#generation]
-  private record Key(Subject<?> subject, long timeline, long permissions, long generation) {}
+  private record Key(Subject<?> subject, long timeline, long permissions, long generation) {
+    long bytes() {
+      return ENTRY_BYTES + 2L * subject.resource().length();
+    }
+  }
 
   public ViewHistory(LongSupplier limitBytes) {
     entries = new BoundedCache<>(limitBytes);
@@ -32,9 +39,7 @@ public final class ViewHistory {
   <E> View<E> view(Subject<E> subject, Position position, ReadContext context) {
     var key =
         new Key(subject, position.timeline(), position.permissions(), context.store().generation());
-    long keyBytes = ENTRY_BYTES + 2L * subject.resource().length();
-    @SuppressWarnings("unchecked") // equal subjects have the same type of rows
-    var entry = (Entry<E>) entries.computeIfAbsent(key, keyBytes, _ -> new Entry<E>());
+    Entry<E> entry = entry(key);
     Snapshot snapshot = context.snapshot();
     View<E> known = entry.atLeast(position, snapshot.index());
     if (known != null) {
@@ -50,15 +55,51 @@ public final class ViewHistory {
       throw ApiException.refused(
           "cannot follow the changes of more than " + View.MAX_ROWS + " instances or keys");
     }
+
     var head =
         new View.Head(
             position,
             snapshot.restoreIndex(),
             rows.size() < all.size(),
             subject.isBelowThreshold(context, all));
-    View<E> view = entry.advance(subject, head, rows, snapshot.index());
-    entries.put(key, entry, keyBytes + view.overheadBytes());
+
+    View<E> view = entry.advance(subject, subject::id, head, rows, snapshot.index());
+    entries.put(key, entry, key.bytes() + view.overheadBytes());
+
     return view;
+  }
+
+  /// Returns some rows of a view, or of a later one, as a view with its own history. Client agents
+  /// call it too. Use the result only to read rows and changes.
+  ///
+  /// @param rules a hash of the view's permissions and of all else that selects the rows
+  /// @param id sorts like that of the subject; the changes name removed rows by it
+  public <E> View<E> selection(
+      View<E> whole, long rules, Function<E, Bytes> id, Supplier<List<E>> rows) {
+    var position = new Position(whole.position().timeline(), rules, whole.index());
+    var key = new Key(whole.subject(), position.timeline(), rules, 0);
+    Entry<E> entry = entry(key);
+    View<E> view = entry.atLeast(position, whole.index());
+    if (view == null) {
+      view =
+          entry.advance(
+              whole.subject(),
+              id,
+              new View.Head(
+                  position,
+                  whole.head().restoreIndex(),
+                  whole.head().hidesRows(),
+                  whole.head().belowThreshold()),
+              rows.get(),
+              whole.index());
+      entries.put(key, entry, key.bytes() + view.overheadBytes());
+    }
+    return view;
+  }
+
+  @SuppressWarnings("unchecked") // equal subjects have the same type of rows
+  private <E> Entry<E> entry(Key key) {
+    return (Entry<E>) entries.computeIfAbsent(key, key.bytes(), _ -> new Entry<E>());
   }
 
   private static final class Entry<E> {
@@ -77,13 +118,14 @@ public final class ViewHistory {
           : null;
     }
 
-    synchronized View<E> advance(Subject<E> subject, View.Head head, List<E> rows, long index) {
+    synchronized View<E> advance(
+        Subject<E> subject, Function<E, Bytes> id, View.Head head, List<E> rows, long index) {
       View<E> known = atLeast(head.position(), index);
       if (known != null) {
         return known;
       }
       if (revisions == null || !revisions.position().equals(head.position())) {
-        revisions = new Revisions(subject, head.position(), rows, revisions);
+        revisions = new Revisions(subject, id, head.position(), rows, revisions);
       }
       stateIndex = index;
       View<E> view = new View<>(subject, head, rows, revisions);

@@ -19,4 +19,14 @@ public interface ViewRead<E, T> extends Read<T> {
   default boolean isBelowThreshold(View<E> view) {
     return false;
   }
+
+  /// Whether a blocking query must be answered from this view although its index is not greater.
+  default boolean isOutdatedBy(View<E> view) {
+    return false;
+  }
+
+  /// Whether the last known view suffices, whose rows may differ from those at its position.
+  default boolean acceptsLastKnown() {
+    return true;
+  }
 }

@@ -5,19 +5,24 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the changes below a prefix (docs/reference/streams.md). After a failure it continues
-/// behind the last complete group.
+/// Reads the changes of a prefix or a service (docs/reference/streams.md). After a failure it
+/// continues behind the last complete group.
 ///
 /// Threading: one reader at a time; any thread may disconnect.
-final class KvStream {
+///
+/// @param <K> identifies an entry
+/// @param <C> a group of changes
+final class ChangeStream<K, C> {
   private static final String NDJSON = "application/x-ndjson";
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final Duration FAILOVER_HEARTBEAT = Duration.ofSeconds(5);
@@ -25,18 +30,54 @@ final class KvStream {
   private final Transport transport;
   private final String target;
   private final Duration heartbeat;
+  private final Function<Json, K> keyOf;
+  private final Group<K, C> group;
   private Failover.@Nullable Attempt source;
   private volatile @Nullable ResponseLines connection;
   private String lastId = "";
 
-  KvStream(Transport transport, String target) {
+  private interface Group<K, C> {
+    /// @param written the `put` events
+    C of(long index, boolean reset, Map<K, Json> written, Set<K> deleted);
+  }
+
+  static ChangeStream<String, KvChanges> ofKeys(Transport transport, String target) {
+    return new ChangeStream<>(
+        transport,
+        target,
+        event -> event.get("Key").text(),
+        (index, reset, written, deleted) ->
+            new KvChanges(
+                index,
+                reset,
+                written.values().stream().map(KvEntry::new).toList(),
+                List.copyOf(deleted)));
+  }
+
+  static ChangeStream<ServiceChanges.Id, ServiceChanges> ofInstances(
+      Transport transport, String target) {
+    return new ChangeStream<>(
+        transport,
+        target,
+        event -> new ServiceChanges.Id(event.get("Node").text(), event.get("ServiceID").text()),
+        (index, reset, written, deleted) -> {
+          Map<ServiceChanges.Id, ServiceInstance> instances = new HashMap<>();
+          written.forEach((id, put) -> instances.put(id, Services.instance(put.get("Instance"))));
+          return new ServiceChanges(index, reset, instances, deleted);
+        });
+  }
+
+  private ChangeStream(
+      Transport transport, String target, Function<Json, K> keyOf, Group<K, C> group) {
+    this.keyOf = keyOf;
+    this.group = group;
     this.transport = transport;
     this.target = target;
     this.heartbeat = transport.hasSeveralAgents() ? FAILOVER_HEARTBEAT : HEARTBEAT;
   }
 
   /// Reports the current state, and continues in the background.
-  Subscription start(Background background, Consumer<? super KvChanges> listener) {
+  Subscription start(Background background, Consumer<? super C> listener) {
     try {
       listener.accept(next());
     } catch (RuntimeException e) {
@@ -46,14 +87,14 @@ final class KvStream {
     return background.repeat(
         "stream",
         task -> {
-          KvChanges changes = next();
+          C changes = next();
           task.deliver(() -> listener.accept(changes));
         },
         this::disconnect);
   }
 
   /// Waits for the next group of changes; connects if necessary.
-  private KvChanges next() {
+  private C next() {
     try {
       ResponseLines lines = connection;
       return read(lines == null ? transport.call(transport.timeout(), this::connect) : lines);
@@ -101,9 +142,9 @@ final class KvStream {
     return lines;
   }
 
-  private KvChanges read(ResponseLines lines) {
-    Map<String, KvEntry> written = new LinkedHashMap<>();
-    Set<String> deleted = new LinkedHashSet<>();
+  private C read(ResponseLines lines) {
+    Map<K, Json> written = new LinkedHashMap<>();
+    Set<K> deleted = new LinkedHashSet<>();
     boolean reset = false;
     while (true) {
       byte[] line = lines.next(heartbeat.multipliedBy(3));
@@ -112,7 +153,7 @@ final class KvStream {
             ConsulException.Kind.CONNECTION_LOST, "the agent closed the stream", null);
       }
       Json event = Json.parse(line);
-      String key = event.get("Key").text();
+
       String type = event.get("Type").text();
       switch (type) {
         case "reset" -> {
@@ -121,10 +162,12 @@ final class KvStream {
           deleted.clear();
         }
         case "put" -> {
+          K key = keyOf.apply(event);
           deleted.remove(key);
-          written.put(key, new KvEntry(event));
+          written.put(key, event);
         }
         case "delete" -> {
+          K key = keyOf.apply(event);
           written.remove(key);
           deleted.add(key);
         }
@@ -133,6 +176,7 @@ final class KvStream {
             lastId = event.get("ID").text();
           }
         }
+        case "result" -> throw ConsulException.unsupported("streams of these changes");
         case "error" ->
             throw new ConsulException(
                 (int) event.get("Status").number(), "the stream", event.get("Message").text());
@@ -140,11 +184,7 @@ final class KvStream {
       }
       if (type.equals("sync") || event.get("Last").isTrue()) {
         lastId = event.get("ID").text();
-        return new KvChanges(
-            event.get("Index").number(),
-            reset,
-            List.copyOf(written.values()),
-            List.copyOf(deleted));
+        return group.of(event.get("Index").number(), reset, written, deleted);
       }
     }
   }
