@@ -63,6 +63,7 @@ class SubscriptionLimitsTest {
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final AtomicInteger reads = new AtomicInteger();
   private final AtomicInteger openReads = new AtomicInteger();
+  private final AtomicInteger readBytes = new AtomicInteger();
 
   /// The API begins no read before this is complete.
   private volatile CompletableFuture<Boolean> held = CompletableFuture.completedFuture(true);
@@ -82,11 +83,6 @@ class SubscriptionLimitsTest {
     @Override
     public Duration lastContact() {
       return lastContact;
-    }
-
-    @Override
-    public long restoreIndex() {
-      return 0;
     }
 
     @Override
@@ -116,6 +112,7 @@ class SubscriptionLimitsTest {
           openReads.incrementAndGet();
           var answer =
               held.isDone() ? api.answer(request) : held.thenCompose(_ -> api.answer(request));
+          var _ = answer.thenAccept(reply -> readBytes.addAndGet(reply.length()));
           var _ = answer.whenComplete((_, _) -> openReads.decrementAndGet());
           return answer;
         };
@@ -179,6 +176,22 @@ class SubscriptionLimitsTest {
     calls.forEach(Call::cancel);
     Await.until(() -> openReads.get() == 0);
     assertThat(summary(client.subscribe(WEB).event())).isEqualTo("add web1 passing");
+  }
+
+  @Test
+  void readsOnlyTheChangedInstanceAlsoForASubscriberThatJoins() throws Exception {
+    register("large", "passing", 100_000);
+    Call first = client.subscribe(WEB);
+    assertThat(summary(first.event())).isEqualTo("add large passing");
+    assertThat(summary(first.event())).isEqualTo("end of snapshot");
+
+    register("web1", "passing", 0);
+    assertThat(summary(first.event())).isEqualTo("add web1 passing");
+    Call second = client.subscribe(WEB);
+
+    assertThat(List.of(summary(second.event()), summary(second.event()), summary(second.event())))
+        .containsExactly("add large passing", "add web1 passing", "end of snapshot");
+    assertThat(readBytes.get()).isBetween(100_000, 110_000);
   }
 
   @Test

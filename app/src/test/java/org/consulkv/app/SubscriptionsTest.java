@@ -299,6 +299,25 @@ class SubscriptionsTest {
   }
 
   @Test
+  void followsTheChangesInAnotherDatacenter() throws Exception {
+    String instance = "{\"Node\":\"a\",\"Address\":\"::1\",\"Service\":{\"Service\":\"web\"}}";
+    try (var both =
+            new TwoDatacenters(name ->
+                name.equals("east") ? "consul_clients { enabled = true, standby = false }" : "");
+        var agent = new GrpcSubscriber(both.east.serverPort)) {
+      MessageWriter request = request("web", "");
+      request.text(5, "dc2");
+      Call call = agent.subscribe(request.toByteArray());
+      assertThat(summary(call.event())).isEqualTo("end of snapshot");
+
+      both.west.put("/v1/catalog/register", instance);
+      assertThat(summary(call.event())).startsWith("add web");
+      both.west.put("/v1/catalog/deregister", "{\"Node\":\"a\"}");
+      assertThat(summary(call.event())).isEqualTo("remove web");
+    }
+  }
+
+  @Test
   void dismissesAgentsWhenTheServerStops() throws Exception {
     Call call = snapshotOf(ROOT);
     server.agent.prepareStop();

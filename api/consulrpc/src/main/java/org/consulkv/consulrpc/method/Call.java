@@ -44,6 +44,7 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.format.json.JsonType.Writer;
@@ -228,6 +229,15 @@ final class Call extends CallRequest implements Admission {
   ///
   /// @param writer a constant or a record, so that equal reads share their result
   <T> CompletableFuture<Answer> read(Read<T> read, Writer<T> writer) {
+    return read(read, waitingOptions(), new Result.Encoder<>(writer), result -> result);
+  }
+
+  /// As [#read(Read, Writer)], if calls that share the read need different parts of its value.
+  <T> CompletableFuture<Answer> readPart(Read<T> read, Function<T, Result> part) {
+    return read(read, waitingOptions(), ResultEncoder.none(), part);
+  }
+
+  private QueryOptions waitingOptions() {
     QueryOptions options = options();
     JsonNode index = head().path("MinQueryIndex");
     if (blocks()) {
@@ -236,15 +246,19 @@ final class Call extends CallRequest implements Admission {
               index.canConvertToLong() ? index.asLong() : Long.MAX_VALUE,
               Duration.ofNanos(methods.waits.nanos(maxWait())));
     }
-    return read(read, options, writer);
+    return options;
   }
 
   /// As [#read(Read, Writer)], without a wait for changes.
   <T> CompletableFuture<Answer> readNow(Read<T> read, Writer<T> writer) {
-    return read(read, options(), writer);
+    return read(read, options(), new Result.Encoder<>(writer), result -> result);
   }
 
-  private <T> CompletableFuture<Answer> read(Read<T> read, QueryOptions options, Writer<T> writer) {
+  private <T, R> CompletableFuture<Answer> read(
+      Read<T> read,
+      QueryOptions options,
+      ResultEncoder<T, R> encoder,
+      Function<R, Result> resultOf) {
     var answer = new CompletableFuture<Answer>();
     methods.queries.add(1);
     gateway()
@@ -252,11 +266,11 @@ final class Call extends CallRequest implements Admission {
             envelope(),
             read,
             options,
-            new Result.Encoder<>(writer),
+            encoder,
             new Reader<>() {
               @Override
-              public void answer(Indexed<Result> result, Freshness freshness) {
-                deliver(result, freshness, answer);
+              public void answer(Indexed<R> result, Freshness freshness) {
+                deliver(result.map(resultOf), freshness, answer);
               }
 
               @Override

@@ -2,7 +2,6 @@ package org.consulkv.consulrpc.method;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.POJONode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireDecoder;
@@ -48,8 +46,6 @@ import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// The catalog, health and coordinates.
 final class CatalogMethods {
-  /// The read of a subscription. It is a method so that it is forwarded like the others.
-  static final String SUBSCRIPTION = "Subscription.Read";
 
   private static final Writer<List<Health>> HEALTH = InstanceJson.HEALTH.list()::write;
   private static final Writer<List<Instance>> INSTANCES = InstanceJson.FLAT.list()::write;
@@ -221,16 +217,7 @@ final class CatalogMethods {
   private static void addHealth(Methods methods) {
     Writer<List<Check>> checks = CatalogJson.CHECK.list()::write;
     methods.read("Health.ServiceNodes", "Nodes", HEALTH, CatalogMethods::health);
-    methods.query(
-        SUBSCRIPTION,
-        call ->
-            call.read(health(call), HEALTH)
-                .thenApply(answer ->
-                    new POJONode(
-                        new MsgWriter()
-                            .integer(Math.max(1, answer.index()))
-                            .raw(answer.body().json())
-                            .toBytes())));
+    methods.query(SubscriptionRead.NAME, SubscriptionRead::answer);
     methods.read(
         "Health.ServiceChecks",
         "HealthChecks",

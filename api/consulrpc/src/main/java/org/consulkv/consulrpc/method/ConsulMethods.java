@@ -80,16 +80,15 @@ public final class ConsulMethods {
               };
         };
     RpcMethods port = new RpcMethods(arrivals).behind(agent.rpc().gate()).openTo(CallerRole.AGENT);
-    methods.addTo(port, name -> !name.equals(CatalogMethods.SUBSCRIPTION));
+    methods.addTo(port, name -> !name.equals(SubscriptionRead.NAME));
     return port.on("Status.Ping", _ -> CompletableFuture.completedFuture(PONG));
   }
 
-  /// Returns the read of which subscriptions consist. It takes the request of
-  /// `Health.ServiceNodes`, and returns two values: the index, and the instances in JSON.
+  /// Returns the read of which subscriptions consist, as [SubscriptionRead] describes it.
   public RpcHandler subscriptionRead() {
     RpcMethods own = new RpcMethods(agent.rpc().decorator()).behind(agent.rpc().gate());
-    methods.addTo(own, CatalogMethods.SUBSCRIPTION::equals);
-    return own.handler(CatalogMethods.SUBSCRIPTION).orElseThrow();
+    methods.addTo(own, SubscriptionRead.NAME::equals);
+    return own.handler(SubscriptionRead.NAME).orElseThrow();
   }
 
   public Snapshots snapshots() {

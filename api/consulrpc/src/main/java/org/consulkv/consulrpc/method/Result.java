@@ -40,7 +40,7 @@ final class Result implements QueryEvaluator.Measured {
     }
   }
 
-  private Result(Json.Content content) {
+  Result(Json.Content content) {
     this.content = content;
   }
 

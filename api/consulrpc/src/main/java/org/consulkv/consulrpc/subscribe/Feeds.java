@@ -5,28 +5,24 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
-import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
+import org.consulkv.server.engine.view.Position;
 import org.jspecify.annotations.Nullable;
 
-/// Runs one loop of blocking reads for all subscribers with the same query and token.
+/// Follows the changes of a service once for all subscribers with the same query and token.
 ///
 /// A subscriber begins with the answer to a read that was sent after it had joined. So it never
 /// gets an older state than a read of its own would return, and its token is checked again.
@@ -63,12 +59,11 @@ final class Feeds {
 
   private final Views views = new Views();
   private final RpcHandler source;
-  private final LongSupplier restoreIndex;
+
   private int running;
 
-  Feeds(RpcHandler source, LongSupplier restoreIndex) {
+  Feeds(RpcHandler source) {
     this.source = source;
-    this.restoreIndex = restoreIndex;
   }
 
   void join(Query query, Subscriber subscriber) {
@@ -87,14 +82,6 @@ final class Feeds {
     });
   }
 
-  private Views.Shared view(Bytes answer) {
-    List<@Nullable Object> values = WireDecoder.values(answer, 2);
-    if (values.getFirst() instanceof Long index && values.getLast() instanceof Bytes instances) {
-      return views.of(index, instances);
-    }
-    throw new RpcException(Reason.LOST, "malformed answer to the read of a subscription");
-  }
-
   private void startNext() {
     running--;
     if (!queued.isEmpty()) {
@@ -109,7 +96,7 @@ final class Feeds {
   }
 
   /// @param source keeps the view available to other feeds
-  private record Result(Views.Shared source, View view, long restoredBefore) {}
+  private record Result(Views.Shared source, View view) {}
 
   /// Threading: the worker.
   private final class Feed {
@@ -128,7 +115,7 @@ final class Feeds {
     private final Set<Subscriber> started = new HashSet<>();
 
     private @Nullable Result latest;
-    private long latestRestoreIndex;
+
     private @Nullable RunningCall reading;
     private boolean blocks;
 
@@ -197,10 +184,10 @@ final class Feeds {
               }));
     }
 
-    /// The answer is compared with known ones at once, so that its copies do not wait in a queue.
+    /// The answer is looked up among the known views at once, so that its copies wait in no queue.
     private CompletableFuture<Result> send(RunningCall call) {
-      Bytes request = query.read(blocks && latest != null ? latest.view.index() : 0, WAIT);
-      long restoredBefore = restoreIndex.getAsLong();
+      View known = latest == null ? null : latest.view;
+      Bytes request = query.read(known == null ? Position.NONE : known.position(), blocks, WAIT);
       CompletableFuture<Bytes> answer =
           members.getLast().peer().calls(() -> source.answer(request));
       if (answer instanceof RunningCall read) {
@@ -212,9 +199,8 @@ final class Feeds {
         });
       }
       return answer
-          .thenApply(Feeds.this::view)
-          .thenCompose(
-              shared -> shared.view().thenApply(view -> new Result(shared, view, restoredBefore)));
+          .thenApply(changes -> views.of(query, known, changes))
+          .thenCompose(shared -> shared.view().thenApply(view -> new Result(shared, view)));
     }
 
     /// Any failure ends the subscriptions, so that their agents subscribe again.
@@ -222,10 +208,7 @@ final class Feeds {
       try {
         if (result == null) {
           endAll(members, GrpcStatus.of(failure));
-        } else if (latest != null && latestRestoreIndex != restoreIndex.getAsLong()) {
-          reset();
         } else {
-          latestRestoreIndex = result.restoredBefore;
           accept(result);
         }
       } catch (RuntimeException | StackOverflowError e) {
@@ -235,13 +218,12 @@ final class Feeds {
     }
 
     private void accept(Result result) {
-      if (latest == null || result.view.index() > latest.view.index()) {
-        latest = result;
-      } else if (!result.view.changesSince(latest.view).isEmpty()) {
-        // Permissions have changed, or the index went back. Blocking queries on an agent would not
-        // notice events without a greater index.
+      if (latest != null && !result.view.canFollow(latest.view)) {
         reset();
         return;
+      }
+      if (latest == null || result.view.index() >= latest.view.index()) {
+        latest = result;
       }
       View view = latest.view;
       members.forEach(member -> member.update(view));

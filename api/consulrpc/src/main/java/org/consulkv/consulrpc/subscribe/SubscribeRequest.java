@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
+import org.consulkv.server.engine.view.Position;
 import org.consulkv.state.codec.MessageReader;
 
 /// The only message that a subscriber sends.
@@ -36,12 +37,14 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
   record Query(String service, boolean connect, String datacenter, String token) {
     /// Encodes a read that any server may answer.
     ///
-    /// @param index 0 for one that does not block
-    Bytes read(long index, Duration wait) {
-      MsgWriter read = new MsgWriter().map(7);
+    /// @param known the position of the view that the reply refers to
+    Bytes read(Position known, boolean blocks, Duration wait) {
+      MsgWriter read = new MsgWriter().map(10);
+      read.text("Timeline").integer(known.timeline()).text("Index").integer(known.index());
+      read.text("Permissions").integer(known.permissions());
       read.text("ServiceName").text(service).text("Connect").bool(connect);
       read.text("Datacenter").text(datacenter).text("Token").text(token);
-      read.text("AllowStale").bool(true).text("MinQueryIndex").unsigned(index);
+      read.text("AllowStale").bool(true).text("MinQueryIndex").unsigned(blocks ? known.index() : 0);
       return read.text("MaxQueryTime").integer(wait.toNanos()).toBytes();
     }
 

@@ -33,9 +33,6 @@ public final class Subscriptions {
     /// The time since this server last heard from a leader.
     Duration lastContact();
 
-    /// A number that changes with each restore of a snapshot.
-    long restoreIndex();
-
     /// The caller of a subscription: its token if that is known to be valid, else its address.
     CallerId identify(String secret, CallerId address);
   }
@@ -52,11 +49,6 @@ public final class Subscriptions {
     }
 
     @Override
-    public long restoreIndex() {
-      return server.replica().restoreIndex();
-    }
-
-    @Override
     public CallerId identify(String secret, CallerId address) {
       Caller caller = server.gateway().immediateCaller(secret, QueryOptions.STALE);
       return caller == null ? address : caller.from(address).id();
@@ -64,7 +56,7 @@ public final class Subscriptions {
   }
 
   /// @param agent a server
-  /// @param read reads the instances of a service, as `ConsulMethods` describes it
+  /// @param read reads the changes of a service, as `ConsulMethods` describes it
   public Subscriptions(Agent agent, RpcHandler read) {
     this(
         read,
@@ -77,7 +69,7 @@ public final class Subscriptions {
   /// @param streams counts the memory of the subscriptions
   public Subscriptions(
       RpcHandler read, ServerState server, Duration maxLeaderless, Account streams) {
-    feeds = new Feeds(read, server::restoreIndex);
+    feeds = new Feeds(read);
     this.server = server;
     this.maxLeaderless = maxLeaderless;
     this.streams = streams;

@@ -6,44 +6,37 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.server.engine.view.Position;
+import org.jspecify.annotations.Nullable;
 
-/// Converts the results of reads to views. Equal answers share one, so agents with different tokens
-/// and the same permissions cost one conversion, and its memory once.
+/// Applies the results of reads to views. There is one view for each position, so agents with
+/// different tokens and the same permissions cost one conversion, and its memory once.
 ///
 /// Threading: thread-safe; the table is guarded by this object's monitor.
 final class Views {
   private final Executor converter = WorkerThreads.of("subscription-views", 2);
-  private final Map<Answer, WeakReference<Shared>> known = new WeakHashMap<>();
+  private final Map<Key, WeakReference<Shared>> known = new WeakHashMap<>();
 
-  /// Equal answers get the same view for as long as somebody refers to this.
-  record Shared(Answer answer, CompletableFuture<View> view) {}
+  /// A key has the same view for as long as somebody refers to this.
+  record Shared(Key key, CompletableFuture<View> view) {}
 
-  /// @param hash of the body; computed once, and without the lock
-  record Answer(long index, int hash, Bytes body) {
-    @Override
-    public int hashCode() {
-      return hash;
-    }
+  record Key(String service, boolean connect, String datacenter, Position position) {}
 
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Answer that && index == that.index && body.equals(that.body);
-    }
-  }
-
-  Shared of(long index, Bytes body) {
-    var answer = new Answer(index, 31 * Long.hashCode(index) + body.hashCode(), body);
-    Shared added = new Shared(answer, new CompletableFuture<>());
+  /// @param base the view that the read has named; null if none
+  Shared of(Query query, @Nullable View base, Bytes body) {
+    var key = new Key(query.service(), query.connect(), query.datacenter(), View.positionOf(body));
+    Shared added = new Shared(key, new CompletableFuture<>());
     synchronized (this) {
-      WeakReference<Shared> reference = known.get(answer);
+      WeakReference<Shared> reference = known.get(key);
       Shared shared = reference == null ? null : reference.get();
       if (shared != null) {
         return shared;
       }
-      known.remove(answer); // `put` would keep the previous key
-      known.put(answer, new WeakReference<>(added));
+      known.remove(key); // `put` would keep the previous key
+      known.put(key, new WeakReference<>(added));
     }
     // Long answers are refused while this budget is exceeded, which bounds the queue.
     OutputBudget.Charge queued =
@@ -51,7 +44,7 @@ final class Views {
     var _ =
         added
             .view
-            .completeAsync(() -> new View(index, body), converter)
+            .completeAsync(() -> new View(base, body), converter)
             .whenComplete((_, _) -> queued.end());
     return added;
   }

@@ -22,7 +22,7 @@ class FeedsTest {
 
   @Test
   void servesOthersAfterASubscriberThrew() {
-    var feeds = new Feeds(refusing, () -> 1);
+    var feeds = new Feeds(refusing);
 
     assertThat(
             join(
@@ -37,11 +37,9 @@ class FeedsTest {
   @Test
   void aReadThatCannotStartEndsItsSubscribersAndFreesItsTurn() {
     var feeds =
-        new Feeds(
-            refusing,
-            () -> {
-              throw new IllegalStateException("a bug");
-            });
+        new Feeds(_ -> {
+          throw new IllegalStateException("a bug");
+        });
 
     for (int i = 0; i < 40; i++) {
       assertThat(join(feeds, () -> {})).succeedsWithin(TIMEOUT);
@@ -53,12 +51,10 @@ class FeedsTest {
     var proceed = new CompletableFuture<Boolean>();
     List<Boolean> readsOfWeb = new CopyOnWriteArrayList<>();
     var feeds =
-        new Feeds(
-            request -> {
-              readsOfWeb.add(request.toUtf8().contains("web"));
-              return proceed.thenCompose(_ -> refusing.answer(request));
-            },
-            () -> 1);
+        new Feeds(request -> {
+          readsOfWeb.add(request.toUtf8().contains("web"));
+          return proceed.thenCompose(_ -> refusing.answer(request));
+        });
     for (int i = 0; i < 100; i++) {
       var _ = join(feeds, new Query("service-" + i, false, "dc1", "greedy"), () -> {});
     }
