@@ -80,6 +80,7 @@ nav:
       - Keys with health in detail: reference/key-health.md
       - Health thresholds: reference/health-thresholds.md
       - Streams in detail: reference/streams.md
+      - Views on client agents: reference/views.md
       - Operations in detail: reference/operations.md
       - Options of checks in detail: reference/check-options.md
       - Status of checks in detail: reference/check-status.md

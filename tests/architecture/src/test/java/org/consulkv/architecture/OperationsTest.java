@@ -1,5 +1,6 @@
 package org.consulkv.architecture;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -45,27 +46,25 @@ class OperationsTest {
           "node.acl.TokenRpcHandler", "sends the permissions of tokens to client agents");
 
   private static final Map<String, String> MAY_USE_STATE =
-      Map.of(
-          "node.CatchUpGate",
-          "refuses the calls of agents until the server has caught up",
-          "node.ServerNode",
-          "assembles a server from its store and its log",
-          "node.connect.ServiceIdentities",
-          "assembles the certificate authority, and reports its expiry",
-          "node.acl.ReplicationRpc",
-          "connects a secondary datacenter's server to the primary",
-          "node.StateGauges",
-          "counts the rows of the state for metrics",
-          "node.ServerHealthGauges",
-          "reports the state of components as metrics",
-          "node.diagnostics.DiagnosticsCollector",
-          "reports the state of components to consul doctor",
-          "node.LeaderContactMetrics",
-          "reports autopilot's view as metrics",
-          "node.GracefulShutdown",
-          "hands over the leadership and ends blocking queries",
-          "node.RaftPeerRemoval",
-          "removes this server from the Raft group when it leaves");
+      Map.ofEntries(
+          entry("node.CatchUpGate", "refuses the calls of agents until the server has caught up"),
+          entry("node.ServerNode", "assembles a server from its store and its log"),
+          entry(
+              "node.connect.ServiceIdentities",
+              "assembles the certificate authority, and reports its expiry"),
+          entry(
+              "node.acl.ReplicationRpc", "connects a secondary datacenter's server to the primary"),
+          entry("node.StateGauges", "counts the rows of the state for metrics"),
+          entry("node.ServerHealthGauges", "reports the state of components as metrics"),
+          entry(
+              "node.diagnostics.DiagnosticsCollector",
+              "reports the state of components to consul doctor"),
+          entry("node.LeaderContactMetrics", "reports autopilot's view as metrics"),
+          entry("node.GracefulShutdown", "hands over the leadership and ends blocking queries"),
+          entry("node.RaftPeerRemoval", "removes this server from the Raft group when it leaves"),
+          entry(
+              "node.view.ViewReads",
+              "runs blocking queries on a client agent, which has no state"));
 
   private static final Map<String, String> MAY_BYPASS_TOKENS =
       Map.of(

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.FencedLock;
+import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.node.Host;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
@@ -83,6 +85,38 @@ class LockHolderFaultsTest {
       assertThat(exitStatus(mutex)).isEqualTo(1);
       assertThat(exitStatus(semaphore)).isEqualTo(1);
       agent.kill();
+    }
+  }
+
+  /// The agent keeps running and has a view of the lock, which must not hide the loss.
+  @Test
+  void holdersStopBeforeTheirSuccessorsStartWhenTheirAgentIsCutOff() throws Exception {
+    server.close();
+    try (Cluster cluster =
+        Cluster.start(Files.createDirectory(folder.resolve("cluster")), 1, settings -> settings)) {
+      server = cluster.leader();
+      Node agent = cluster.startClientAgent(settings -> settings);
+      agent.awaitRegistered();
+      Process mutex = hold(agent, "mutex", "-n=1", "mutex");
+      Process semaphore = hold(agent, "slot", "-n=2", "pool");
+      hold(server, "other-slot", "-n=2", "pool");
+      // Clients of other projects watch their lock with a default query.
+      String lock = "/v1/kv/mutex/.lock?index=";
+      String watch = lock + agent.client().get(lock + 1).reply().index();
+      CompletableFuture<Integer> watcher =
+          CompletableFuture.supplyAsync(
+              () -> agent.client().get(watch, TIMEOUT).reply().status(),
+              Thread::startVirtualThread);
+
+      cluster.network().cut(cluster.machine(agent), cluster.machine(server));
+      Process nextMutex = follow("mutex", "-n=1", "mutex");
+      Process nextSemaphore = follow("slot", "-n=2", "pool");
+
+      assertThat(exitStatus(nextMutex)).as("the successor in the mutex").isZero();
+      assertThat(watcher).as("the default query on the agent").isCompletedWithValue(500);
+      assertThat(exitStatus(nextSemaphore)).as("the successor in the semaphore").isZero();
+      assertThat(exitStatus(mutex)).isEqualTo(1);
+      assertThat(exitStatus(semaphore)).isEqualTo(1);
     }
   }
 

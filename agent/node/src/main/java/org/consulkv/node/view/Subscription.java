@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.time.Durations;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.view.ViewCalls.ViewQuery;
@@ -109,7 +110,9 @@ final class Subscription<E> {
   /// Spreads the return to the servers over a time that grows with the number of agents.
   private Duration backoff(int failures) {
     Duration max = Duration.ofMillis(Math.clamp(10L * context.servers().agents(), 2_000, 30_000));
-    return Backoff.doubling(max.dividedBy(8), max).jittered(context.random()).pause(failures);
+    return Backoff.doubling(Durations.divide(max, 8), max)
+        .jittered(context.random())
+        .pause(failures);
   }
 
   Subject<E> subject() {

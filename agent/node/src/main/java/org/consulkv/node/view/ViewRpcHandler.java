@@ -33,8 +33,8 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
-import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.view.CurrentView;
 import org.consulkv.server.engine.view.Position;
 import org.consulkv.server.engine.view.Subject;
@@ -212,13 +212,13 @@ public final class ViewRpcHandler {
 
     private Bytes update(Bytes changes) {
       ReplicaStatus.Contact contact = server.replica().contact();
-      ResolvedToken token = Objects.requireNonNull(envelope.caller()).token();
+      Caller caller = Objects.requireNonNull(envelope.caller());
       return CHANGES.encodeResponse(
           new ViewUpdate(
               false,
               changes,
               server.replica().index(),
-              server.tokens().lifeLeft(token).map(left -> Math.max(1, left.toMillis())).orElse(0L),
+              server.tokens().lifeLeft(caller).map(left -> Math.max(1, left.toMillis())).orElse(0L),
               contact.knownLeader(),
               TimeUnit.MILLISECONDS.convert(contact.last())));
     }

@@ -22,6 +22,7 @@ import org.consulkv.node.view.ViewAnswer.Source;
 import org.consulkv.node.view.ViewCalls.SavedView;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -40,6 +41,7 @@ public final class Views implements AutoCloseable {
 
   private static final int MAX_EMPTY = 1024;
   private static final int MAX_TOKEN_HASHES = 256;
+  private static final int MAX_NAME_BYTES = RpcMethods.SHORT_REQUEST_BYTES / 2;
 
   private final ViewContext context;
   private final Supplier<LastKnownPolicy> policy;
@@ -100,8 +102,12 @@ public final class Views implements AutoCloseable {
   /// @throws NoViewException if there can be none
   @SuppressWarnings("unchecked") // equal subjects have the same type of rows
   <E> Subscription<E> subscription(Subject<E> subject, String token) {
-    if (closed || token.length() > AclResolver.MAX_SECRET_LENGTH) {
-      throw NoViewException.refused(closed ? "this agent is stopping" : "the token is too long");
+    if (closed) {
+      throw NoViewException.refused("this agent is stopping");
+    }
+    if (token.length() > AclResolver.MAX_SECRET_LENGTH
+        || ViewEncoding.name(subject).name().length() > MAX_NAME_BYTES) {
+      throw NoViewException.refused("the token or the name is too long for a call");
     }
     var key = new Key(subject, hash(token));
     var known = (Subscription<E>) subscriptions.get(key);

@@ -168,7 +168,7 @@ public final class ApiRequest implements Admission {
 
   @Override
   public void admitted() {
-    required().endpoint().answer(this);
+    ViewedRequests.translate(this, required().endpoint());
   }
 
   public Envelope envelope() {

@@ -1,6 +1,7 @@
 package org.consulkv.http.route;
 
 import org.consulkv.http.request.QueryString;
+import org.consulkv.server.engine.error.ApiException;
 
 /// Selects the requests that a client agent may be able to answer from a view. Default reads that
 /// do not block are forwarded, because confirming a view takes as long.
@@ -24,5 +25,18 @@ public final class ViewedRequests {
             || query.has("stale")
             || query.has("max_stale")
             || !request.settings().discoveryMaxStale().isZero());
+  }
+
+  /// Calls the endpoint. A server reports what is wrong with a request that this agent parses,
+  /// because only a caller that it has authenticated may learn that.
+  static void translate(ApiRequest request, Route.Endpoint endpoint) {
+    try {
+      endpoint.answer(request);
+    } catch (ApiException invalid) {
+      if (!includes(request)) {
+        throw invalid;
+      }
+      request.api().forwarder().of(request).toServer();
+    }
   }
 }

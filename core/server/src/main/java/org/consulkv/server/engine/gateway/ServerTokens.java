@@ -8,6 +8,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.ReadBarrier;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.server.security.acl.AclResolver;
@@ -74,6 +75,11 @@ public final class ServerTokens implements TokenSource {
     } catch (ApiException _) {
       return true;
     }
+  }
+
+  /// As [AclResolver#lifeLeft], for the token of a caller.
+  public Optional<Duration> lifeLeft(Caller caller) {
+    return lifeLeft(caller.token());
   }
 
   /// As [AclResolver#lifeLeft].
