@@ -48,7 +48,7 @@ public enum HeapShare {
   PRIMARY_TOKENS(Scope.AGENT, 256, 0),
 
   /// Tokens that a server of this datacenter has resolved. A client agent has two such caches.
-  REMOTE_TOKENS(Scope.AGENT, 512, 16),
+  REMOTE_TOKENS(Scope.AGENT, 512, 32),
 
   /// Encoded responses to reads, with their queries.
   RESPONSES(Scope.AGENT, 64, 64, 64),
@@ -58,16 +58,16 @@ public enum HeapShare {
 
   /// The names of the keys that were sent to streams of passing keys; on a client agent, those of
   /// the instances that were sent to streams of services.
-  PASSING_SETS(Scope.AGENT, 256, 0, 32),
+  PASSING_SETS(Scope.AGENT, 256, 256, 32),
 
   /// Responses to forwarded requests with `?cached`.
   AGENT_CACHE(Scope.AGENT, 256, 64, 64),
 
   /// The views of a client agent; on a server, the ids of their rows and of recent changes.
-  VIEWS(Scope.AGENT, 128, 8),
+  VIEWS(Scope.AGENT, 128, 12),
 
   /// The last answers of servers to DNS questions and stale reads that have no view.
-  LAST_ANSWERS(Scope.AGENT, 2048, 32, 64),
+  LAST_ANSWERS(Scope.AGENT, 2048, 64, 64),
 
   /// The settings of proxies as Consul's agents sent them.
   PROXIES(Scope.AGENT, 512, 0, 64),
@@ -76,7 +76,7 @@ public enum HeapShare {
   DNS_ANSWERS(Scope.AGENT, 256, 0, 64),
 
   /// The DNS responses that a client agent has built from its views.
-  DNS_AGENT_CACHE(Scope.AGENT, 2048, 32, 64),
+  DNS_AGENT_CACHE(Scope.AGENT, 2048, 64, 64),
 
   /// Responses to the DNS questions that other agents have forwarded.
   DNS_SERVICES(Scope.AGENT, 128, 0, 64);

@@ -88,7 +88,7 @@ public final class FleetEvents {
                   "-Xms1g",
                   // The agents divide the shares of one heap, and each needs a view of all
                   // instances.
-                  "-Xmx" + Math.min(1024 + (long) agents * agents / 16, 16_384) + "m",
+                  "-Xmx" + Math.min(1024 + (long) agents * agents / 10, 16_384) + "m",
                   "--enable-native-access=ALL-UNNAMED",
                   "--sun-misc-unsafe-memory-access=allow",
                   "-Dio.netty.leakDetection.level=disabled",
