@@ -8,9 +8,12 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import org.consulkv.benchmarks.load.Workload.Setting;
@@ -33,12 +36,19 @@ final class CatalogLookups implements AutoCloseable {
   private final byte[] received = new byte[1 << 16];
   private int changes;
 
-  /// @param bytes of the last response
-  record Cost(double medianMillis, double meanMillis, long bytes) {
+  private static final class Cost {
+    final Histogram latencies = new Histogram();
+    long totalNanos;
+    long lastBytes;
+
     @Override
     public String toString() {
       return String.format(
-          Locale.ROOT, "median %.2f ms, mean %.2f ms, %,d bytes", medianMillis, meanMillis, bytes);
+          Locale.ROOT,
+          "median %.2f ms, mean %.2f ms, %,d bytes",
+          latencies.millisAt(0.5),
+          totalNanos / 1e6 / latencies.total(),
+          lastBytes);
     }
   }
 
@@ -50,24 +60,33 @@ final class CatalogLookups implements AutoCloseable {
   /// @param changed returns the instance that changes before a lookup
   private record Kind(IntUnaryOperator changed, Lookup lookup) {}
 
-  private CatalogLookups(ServerProcess server, LargeCatalog catalog) throws IOException {
+  CatalogLookups(ServerProcess server, LargeCatalog catalog) throws IOException {
     this.catalog = catalog;
     client = Client.connect(server.http());
     dns.connect(server.dns());
     dns.setSoTimeout((int) DNS_TIMEOUT.toMillis());
   }
 
-  /// Returns the cost of each kind of lookup, by its name.
-  static Map<String, Cost> measure(ServerProcess server, LargeCatalog catalog, Setting setting)
-      throws IOException {
-    try (var lookups = new CatalogLookups(server, catalog)) {
-      Map<String, Cost> costs = new LinkedHashMap<>();
-      for (Map.Entry<String, Kind> kind : lookups.kinds().entrySet()) {
-        var _ = lookups.repeat(kind.getValue(), setting.warmUp());
-        costs.put(kind.getKey(), lookups.repeat(kind.getValue(), setting.measured()));
+  /// Returns a line for each kind of lookup. The two servers take turns, so that other work on the
+  /// machine affects them alike.
+  List<String> compareWith(CatalogLookups baseline, Setting setting) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (Map.Entry<String, Kind> entry : kinds().entrySet()) {
+      Kind other = Objects.requireNonNull(baseline.kinds().get(entry.getKey()));
+      String costs = "";
+      for (Duration duration : List.of(setting.warmUp(), setting.measured())) {
+        var own = new Cost();
+        var others = new Cost();
+        long endNanos = System.nanoTime() + duration.toNanos();
+        while (own.latencies.total() < LEAST_LOOKUPS || System.nanoTime() < endNanos) {
+          changeAndAsk(entry.getValue(), own);
+          baseline.changeAndAsk(other, others);
+        }
+        costs = own + " (with " + baseline.catalog.instances() + " instances: " + others + ")";
       }
-      return costs;
+      lines.add(entry.getKey() + ": " + costs);
     }
+    return lines;
   }
 
   private Map<String, Kind> kinds() {
@@ -130,21 +149,14 @@ final class CatalogLookups implements AutoCloseable {
     return response.getLength();
   }
 
-  private Cost repeat(Kind kind, Duration duration) throws IOException {
-    var latencies = new Histogram();
-    long totalNanos = 0;
-    long bytes = 0;
-    long endNanos = System.nanoTime() + duration.toNanos();
-    while (latencies.total() < LEAST_LOOKUPS || System.nanoTime() < endNanos) {
-      changes++;
-      client.sendOk(catalog.instance(kind.changed().applyAsInt(changes), 10_000 + changes % 9973));
-      long start = System.nanoTime();
-      bytes = kind.lookup().ask(changes);
-      long nanos = System.nanoTime() - start;
-      latencies.add(nanos);
-      totalNanos += nanos;
-    }
-    return new Cost(latencies.millisAt(0.5), totalNanos / 1e6 / latencies.total(), bytes);
+  private void changeAndAsk(Kind kind, Cost cost) throws IOException {
+    changes++;
+    client.sendOk(catalog.instance(kind.changed().applyAsInt(changes), 10_000 + changes % 9973));
+    long start = System.nanoTime();
+    cost.lastBytes = kind.lookup().ask(changes);
+    long nanos = System.nanoTime() - start;
+    cost.latencies.add(nanos);
+    cost.totalNanos += nanos;
   }
 
   @Override

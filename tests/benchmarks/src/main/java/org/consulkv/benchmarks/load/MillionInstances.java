@@ -6,18 +6,17 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.consulkv.benchmarks.load.CatalogLookups.Cost;
+import org.consulkv.benchmarks.load.ServerProcess.AgentTraffic;
+import org.consulkv.benchmarks.load.ServiceWatchers.Protocol;
 
 /// Takes one durable server with a [LargeCatalog] through its life: registration, lookups, changes
 /// that watchers behind a client agent wait for, the failure of a tenth of the nodes, and a
 /// restart.
 ///
-/// @param watchers the number of blocking queries on a watched service
+/// @param watchers the number of blocking queries or streams on a watched service
 record MillionInstances(LargeCatalog catalog, int watchers) implements Workload {
   /// The request of the first page of the web interface.
   static final String OVERVIEW = "/v1/internal/ui/health?stale&failing";
@@ -33,26 +32,19 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
 
   @Override
   public Measurement run(Setting setting) throws IOException {
-    Map<String, Cost> baseline;
-    try (ServerProcess server = start(setting)) {
-      SMALL_CATALOG.register(server);
-      baseline = CatalogLookups.measure(server, SMALL_CATALOG, setting);
-    }
     try (ServerProcess server = start(setting)) {
       var run = new Run(server);
       double rate = run.register();
       run.read("first view of the web interface", OVERVIEW);
-      CatalogLookups.measure(server, catalog, setting)
-          .forEach((name, cost) ->
-              run.report(
-                  "%s: %s (with 1,000 instances: %s)",
-                  name, cost, Objects.requireNonNull(baseline.get(name))));
+      run.compareLookups(setting);
       run.read("list of nodes in the web interface", "/v1/internal/ui/health?stale");
       try (ServerProcess agent = ServerProcess.client(setting.consul(), server)) {
         Client.awaitOk(agent, Requests.get("/v1/kv/bench/first"));
-        run.changeOneInstance(agent, catalog.firstInstanceOf(0));
-        run.changeOneInstance(agent, 0);
-        run.deploy(agent);
+        run.changeOneInstance(agent, Protocol.BLOCKING_QUERIES, catalog.firstInstanceOf(0));
+        for (Protocol protocol : Protocol.values()) {
+          run.changeOneInstance(agent, protocol, 0);
+          run.deploy(agent, protocol);
+        }
         run.failATenth(agent);
       }
       run.read("overview after the failure", OVERVIEW);
@@ -76,10 +68,19 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
     return (System.nanoTime() - nanos) / 1e9;
   }
 
+  private static void parkUntil(long nanos) {
+    while (System.nanoTime() < nanos) {
+      LockSupport.parkNanos(nanos - System.nanoTime());
+    }
+  }
+
   /// The steps, each of which reports a line.
   private final class Run {
     private final ServerProcess server;
     private final StringJoiner lines = new StringJoiner("<br>");
+
+    /// Each change gives an instance a port that it has not had.
+    private int port = 30_000;
 
     Run(ServerProcess server) {
       this.server = server;
@@ -111,6 +112,16 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
       return requests / seconds;
     }
 
+    void compareLookups(Setting setting) throws IOException {
+      try (ServerProcess small = start(setting)) {
+        SMALL_CATALOG.register(small);
+        try (var lookups = new CatalogLookups(server, catalog);
+            var baseline = new CatalogLookups(small, SMALL_CATALOG)) {
+          lookups.compareWith(baseline, setting).forEach(line -> report("%s", line));
+        }
+      }
+    }
+
     void read(String name, String path) throws IOException {
       try (Client client = Client.connect(server.http())) {
         double cpu = server.cpuSeconds();
@@ -123,39 +134,54 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
     }
 
     /// Times from sending a change until the last watcher has the whole response.
-    void changeOneInstance(ServerProcess agent, int instance) throws IOException {
+    void changeOneInstance(ServerProcess agent, Protocol protocol, int instance)
+        throws IOException {
       String service = catalog.serviceOf(instance);
-      try (var watching = new ServiceWatchers(agent, service, watchers);
+      try (var watching = new ServiceWatchers(agent, service, protocol, watchers);
           Client writer = Client.connect(server.http())) {
         var delays = new Histogram();
-        watching.poll(BETWEEN_CHANGES);
-        long sent = server.bytesSentToAgents();
+        parkUntil(System.nanoTime() + BETWEEN_CHANGES.toNanos());
+        AgentTraffic traffic = server.agentTraffic();
         for (int change = 0; change < SINGLE_CHANGES; change++) {
           long before = watching.index();
           long start = System.nanoTime();
-          writer.sendOk(catalog.instance(instance, 30_000 + change));
+          writer.sendOk(catalog.instance(instance, port++));
           watching.awaitIndex(before + 1);
           delays.add(System.nanoTime() - start);
-          watching.poll(BETWEEN_CHANGES);
+          parkUntil(System.nanoTime() + BETWEEN_CHANGES.toNanos());
         }
         report(
-            "a change of %s reaches %d watchers: median %.0f ms, slowest %.0f ms; %,d bytes to"
-                + " their agent",
+            "%d changes of %s reach %d %s: median %.0f ms, slowest %.0f ms; %s",
+            SINGLE_CHANGES,
             service,
             watchers,
+            protocol.text,
             delays.millisAt(0.5),
             delays.maxMillis(),
-            (server.bytesSentToAgents() - sent) / SINGLE_CHANGES);
+            sentSince(traffic));
       }
     }
 
+    /// An agent that forwards long responses uses a connection for each, whose bytes are unknown.
+    private String sentSince(AgentTraffic before) throws IOException {
+      AgentTraffic now = server.agentTraffic();
+      long closed = now.closed().stream().filter(it -> !before.closed().contains(it)).count();
+      return String.format(
+          Locale.ROOT,
+          "%,d bytes to their agent%s",
+          now.sentBytes() - before.sentBytes(),
+          closed == 0 ? "" : ", without those of " + closed + " closed connections");
+    }
+
     /// Gives each instance of the large service another port, at an even rate.
-    void deploy(ServerProcess agent) throws IOException {
+    void deploy(ServerProcess agent, Protocol protocol) throws IOException {
       int count = catalog.largeInstances();
+      int newPort = port++;
       var next = new AtomicLong();
       watch(
           "deployment of " + count + " instances",
           agent,
+          protocol,
           () -> {
             long start = System.nanoTime();
             Threads.runAll(
@@ -163,9 +189,8 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
                 () -> {
                   try (Client writer = Client.connect(server.http())) {
                     for (long at; (at = next.getAndIncrement()) < count; ) {
-                      LockSupport.parkNanos(
-                          start + DEPLOYMENT.toNanos() * at / count - System.nanoTime());
-                      writer.sendOk(catalog.instance((int) at, 9090));
+                      parkUntil(start + DEPLOYMENT.toNanos() * at / count);
+                      writer.sendOk(catalog.instance((int) at, newPort));
                     }
                   }
                 });
@@ -178,38 +203,31 @@ record MillionInstances(LargeCatalog catalog, int watchers) implements Workload 
       watch(
           "failure of " + count + " nodes",
           agent,
+          Protocol.STREAMS,
           () -> LargeCatalog.sendAll(server, count, at -> LargeCatalog.node(at * 10, "critical")));
     }
 
     /// Runs writes while the large service is watched through the agent.
-    private void watch(String name, ServerProcess agent, Threads.Task writes) throws IOException {
-      try (var watching = new ServiceWatchers(agent, LARGE, watchers)) {
-        long sent = server.bytesSentToAgents();
+    private void watch(String name, ServerProcess agent, Protocol protocol, Threads.Task writes)
+        throws IOException {
+      try (var watching = new ServiceWatchers(agent, LARGE, protocol, watchers)) {
+        AgentTraffic traffic = server.agentTraffic();
         double serverCpu = server.cpuSeconds();
         double agentCpu = agent.cpuSeconds();
         long start = System.nanoTime();
-        var end = new AtomicLong();
-        var lastIndex = new AtomicLong();
-        var writer = new Threads();
-        writer.start(() -> {
-          writes.run();
-          end.set(System.nanoTime());
-          lastIndex.set(indexOfLargeService());
-        });
-        while (!writer.haveEnded()) {
-          watching.poll(Duration.ofMillis(5));
-        }
-        writer.join();
-        watching.awaitIndex(lastIndex.get());
+        writes.run();
+        long end = System.nanoTime();
+        watching.awaitIndex(indexOfLargeService());
         report(
-            "%s: written in %.1f s, and %d watchers have the result %.2f s later; %d responses,"
-                + " %.1f MB to their agent; CPU of the server %.1f s, of the agent %.1f s",
+            "%s: written in %.1f s, and %d %s have the result %.2f s later; %d updates, %s; CPU of"
+                + " the server %.1f s, of the agent %.1f s",
             name,
-            (end.get() - start) / 1e9,
+            (end - start) / 1e9,
             watchers,
-            secondsSince(end.get()),
-            watching.responses(),
-            (server.bytesSentToAgents() - sent) / 1e6,
+            protocol.text,
+            secondsSince(end),
+            watching.updates(),
+            sentSince(traffic),
             server.cpuSeconds() - serverCpu,
             agent.cpuSeconds() - agentCpu);
       }

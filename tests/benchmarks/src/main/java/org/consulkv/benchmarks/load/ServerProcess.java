@@ -305,15 +305,25 @@ final class ServerProcess implements AutoCloseable {
     return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
   }
 
-  /// The bytes that the open connections of its server port have delivered to other agents. Needs
-  /// `ss`, from iproute2.
-  long bytesSentToAgents() throws IOException {
-    String sockets = Programs.run(folder, List.of("ss", "-tinH", "sport", "=", ":" + serverPort));
-    return Pattern.compile("bytes_acked:(\\d+)")
-        .matcher(sockets)
-        .results()
-        .mapToLong(found -> Long.parseLong(found.group(1)))
-        .sum();
+  /// The connections of its server port, as `ss` from iproute2 reports them.
+  ///
+  /// @param sentBytes what the open ones have delivered to other agents
+  /// @param closed the addresses of those that were closed in the last minute
+  record AgentTraffic(long sentBytes, Set<String> closed) {}
+
+  AgentTraffic agentTraffic() throws IOException {
+    String own = "sport = :" + serverPort;
+    String either = "( " + own + " or dport = :" + serverPort + " )";
+    return new AgentTraffic(
+        Pattern.compile("bytes_acked:(\\d+)")
+            .matcher(Programs.run(folder, List.of("ss", "-tinH", own)))
+            .results()
+            .mapToLong(found -> Long.parseLong(found.group(1)))
+            .sum(),
+        Programs.run(folder, List.of("ss", "-tnH", "state", "time-wait", either))
+            .lines()
+            .map(line -> line.replaceAll("\\s+", " "))
+            .collect(Collectors.toSet()));
   }
 
   /// Resident memory in bytes.

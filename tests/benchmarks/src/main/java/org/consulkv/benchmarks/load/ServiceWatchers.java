@@ -1,72 +1,150 @@
 package org.consulkv.benchmarks.load;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Arrays;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/// Blocking queries on the passing instances of a service, each repeated as soon as it is answered.
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.InterruptedIOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Programs that follow the passing instances of a service.
 ///
-/// Threading: confined to one thread. Responses are only read during [#poll] and [#awaitIndex].
+/// Threading: each watcher has a thread; their progress is guarded by this object's lock.
 final class ServiceWatchers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Pattern INDEX = Pattern.compile("\"Index\":(\\d+)");
 
-  private final ClientLoop loop;
+  enum Protocol {
+    BLOCKING_QUERIES("blocking queries"),
+    STREAMS("streams");
+
+    final String text;
+
+    Protocol(String text) {
+      this.text = text;
+    }
+  }
+
   private final String path;
+  private final Threads threads = new Threads();
+  private final List<Closeable> connections = new ArrayList<>();
   private final long[] indexes;
-  private long responses;
+  private long updates;
+  private boolean closed;
+  private @Nullable IOException failure;
 
-  /// Returns when each watcher has its first response.
-  ServiceWatchers(ServerProcess agent, String service, int watchers) throws IOException {
-    loop = new ClientLoop(agent, Security.NONE, watchers);
+  /// Returns when each watcher has all instances.
+  ServiceWatchers(ServerProcess agent, String service, Protocol protocol, int watchers)
+      throws IOException {
     path = CatalogLookups.health(service);
     indexes = new long[watchers];
-    for (Connection connection : loop.connections()) {
-      connection.send(Requests.get(path));
+    for (int number = 0; number < watchers; number++) {
+      int watcher = number;
+      if (protocol == Protocol.STREAMS) {
+        var socket = new Socket(agent.http().getAddress(), agent.http().getPort());
+        start(socket, () -> stream(socket, watcher));
+      } else {
+        Client client = Client.connect(agent.http());
+        start(client::close, () -> poll(client, watcher));
+      }
     }
     awaitIndex(1);
-    responses = 0;
+  }
+
+  private void start(Closeable connection, Threads.Task watch) {
+    connections.add(connection);
+    threads.start(() -> {
+      try {
+        watch.run();
+      } catch (IOException e) {
+        ended(e);
+      }
+    });
+  }
+
+  private void poll(Client client, int watcher) throws IOException {
+    for (long index = 0; ; index = client.index()) {
+      client.sendOk(Requests.get(path + "&index=" + index));
+      received(watcher, client.index());
+    }
+  }
+
+  /// Asks with HTTP/1.0, so that no chunks divide the lines.
+  private void stream(Socket socket, int watcher) throws IOException {
+    String request = "GET " + path + "&changes HTTP/1.0\r\nAccept: application/x-ndjson\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+    var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+    String last = "";
+    for (String line; (line = lines.readLine()) != null; last = line) {
+      // Only the end of a group has an ID other than 0.
+      if (line.startsWith("{\"Type\"") && !line.contains("\"ID\":\"0\"")) {
+        Matcher index = INDEX.matcher(line);
+        if (index.find()) {
+          received(watcher, Long.parseLong(index.group(1)));
+        }
+      }
+    }
+    throw new EOFException("the stream has ended with: " + last);
+  }
+
+  private synchronized void received(int watcher, long index) {
+    updates += indexes[watcher] == 0 ? 0 : 1;
+    indexes[watcher] = index;
+    notifyAll();
+  }
+
+  private synchronized void ended(IOException cause) {
+    if (!closed) {
+      failure = cause;
+      notifyAll();
+    }
   }
 
   /// The highest index that a watcher has received.
-  long index() {
+  synchronized long index() {
     return Arrays.stream(indexes).max().orElseThrow();
   }
 
-  /// The number of responses after the first ones.
-  long responses() {
-    return responses;
+  /// The number of responses or groups of changes after the first ones.
+  synchronized long updates() {
+    return updates;
   }
 
-  /// Reads responses for the duration.
-  void poll(Duration duration) throws IOException {
-    long endNanos = System.nanoTime() + duration.toNanos();
-    while (System.nanoTime() < endNanos) {
-      loop.poll(this::answered, 1);
-    }
-  }
-
-  /// Reads responses until every watcher has at least this index.
-  void awaitIndex(long index) throws IOException {
+  /// Waits until every watcher has at least this index.
+  synchronized void awaitIndex(long index) throws IOException {
     long endNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (Arrays.stream(indexes).anyMatch(seen -> seen < index)) {
-      loop.poll(this::answered, 100);
-      if (System.nanoTime() > endNanos) {
-        throw new IOException("timed out waiting for index " + index + " of " + path);
+      if (failure != null || System.nanoTime() > endNanos) {
+        throw new IOException("a watcher did not get index " + index + " of " + path, failure);
+      }
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw (IOException) new InterruptedIOException("while waiting for watchers").initCause(e);
       }
     }
   }
 
-  private void answered(Connection connection) throws IOException {
-    if (connection.answer.status() != 200) {
-      throw new IOException("status " + connection.answer.status() + " for " + path);
-    }
-    responses++;
-    indexes[connection.number] = connection.answer.index();
-    connection.send(Requests.get(path + "&index=" + connection.answer.index()));
-  }
-
   @Override
   public void close() throws IOException {
-    loop.close();
+    synchronized (this) {
+      closed = true;
+    }
+    for (Closeable connection : connections) {
+      connection.close();
+    }
+    threads.join();
   }
 }

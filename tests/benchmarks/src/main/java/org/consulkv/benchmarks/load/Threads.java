@@ -41,10 +41,6 @@ final class Threads {
         });
   }
 
-  boolean haveEnded() {
-    return ends.stream().allMatch(CompletableFuture::isDone);
-  }
-
   void join() throws IOException {
     try {
       CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).join();
