@@ -2,7 +2,6 @@ package org.consulkv.node;
 
 import java.util.List;
 import java.util.function.DoubleSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.consulkv.node.metrics.GaugeMetric;
@@ -11,9 +10,7 @@ import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogDigests;
-import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.catalog.ServiceDigest;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
 import org.consulkv.state.configentry.ConfigTable;
@@ -49,21 +46,19 @@ final class StateGauges {
 
   static void register(
       Metrics metrics, Supplier<Snapshot> state, CatalogDigests digests, String datacenter) {
-    metrics.gauge(GaugeMetric.STATE_NODES, () -> digests.nodeCount(state.get()), datacenter);
-    Function<ToIntFunction<Usage>, DoubleSupplier> usage =
-        part ->
-            counted(state, CatalogTables.SERVICES, now -> part.applyAsInt(Usage.of(now, digests)));
-    metrics.gauge(GaugeMetric.STATE_SERVICES, usage.apply(Usage::services), datacenter);
+    Supplier<Usage> usage = () -> Usage.of(state.get(), digests);
+    metrics.gauge(GaugeMetric.STATE_NODES, () -> usage.get().nodes(), datacenter);
+    metrics.gauge(GaugeMetric.STATE_SERVICES, () -> usage.get().services(), datacenter);
     metrics.gauge(
-        GaugeMetric.STATE_SERVICE_INSTANCES, usage.apply(Usage::serviceInstances), datacenter);
+        GaugeMetric.STATE_SERVICE_INSTANCES, () -> usage.get().serviceInstances(), datacenter);
     metrics.gauge(
         GaugeMetric.STATE_BILLABLE_SERVICE_INSTANCES,
-        usage.apply(Usage::billableServiceInstances),
+        () -> usage.get().billableServiceInstances(),
         datacenter);
     for (String kind : MESH_KINDS) {
       metrics.gauge(
           GaugeMetric.STATE_CONNECT_INSTANCES,
-          counted(state, CatalogTables.SERVICES, now -> meshInstances(digests.services(now), kind)),
+          () -> meshInstances(digests.totals(state.get()), kind),
           datacenter,
           kind);
     }
@@ -79,8 +74,8 @@ final class StateGauges {
     }
   }
 
-  private static int meshInstances(List<ServiceDigest> services, String kind) {
-    return Usage.instances(services, it -> kind.equals(it.connectNative() ? NATIVE : it.name()));
+  private static int meshInstances(CatalogDigests.Totals totals, String kind) {
+    return totals.instances(it -> kind.equals(it.connectNative() ? NATIVE : it.name()));
   }
 
   private static DoubleSupplier counted(

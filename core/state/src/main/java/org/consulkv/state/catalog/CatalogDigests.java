@@ -2,14 +2,17 @@ package org.consulkv.state.catalog;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables.ServiceChange;
+import org.consulkv.state.catalog.ServiceDigest.Kind;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -26,16 +29,35 @@ import org.jspecify.annotations.Nullable;
 /// one.
 @SuppressWarnings("ReferenceEquality")
 public final class CatalogDigests {
-  private volatile Services services =
-      new Services(new Object(), List.of(), new IdentityHashMap<>());
+  private volatile Services services = Services.of(new Object(), List.of(), List.of());
   private volatile NodeCount nodeCount = new NodeCount(new Object(), 0);
   private volatile @Nullable NodeAddresses nodeAddresses;
 
-  /// @param byChange by identity: every change of a service replaces its row
+  /// @param changes the row of each digest, which every change of its service replaces
   private record Services(
-      Object version,
-      List<ServiceDigest> all,
-      IdentityHashMap<ServiceChange, ServiceDigest> byChange) {}
+      Object version, List<ServiceChange> changes, List<ServiceDigest> all, Totals totals) {
+    static Services of(Object version, List<ServiceChange> changes, List<ServiceDigest> all) {
+      int names = 0;
+      Map<Kind, Integer> kinds = new HashMap<>();
+      for (ServiceDigest service : all) {
+        names += service.tags().size();
+        service.kinds().forEach((kind, count) -> kinds.merge(kind, count, Integer::sum));
+      }
+      return new Services(version, changes, List.copyOf(all), new Totals(names, Map.copyOf(kinds)));
+    }
+  }
+
+  /// @param names of services, with each spelling counted
+  /// @param kinds the number of instances of each
+  public record Totals(int names, Map<Kind, Integer> kinds) {
+    /// The number of instances of the selected kinds.
+    public int instances(Predicate<Kind> selected) {
+      return kinds.entrySet().stream()
+          .filter(kind -> selected.test(kind.getKey()))
+          .mapToInt(Map.Entry::getValue)
+          .sum();
+    }
+  }
 
   private record NodeCount(Object version, int count) {}
 
@@ -45,26 +67,43 @@ public final class CatalogDigests {
 
   /// The services that have instances, in the order of their names. They are not watched.
   public List<ServiceDigest> services(Snapshot state) {
+    List<ServiceDigest> all = current(state).all();
+    state.visit(all.size());
+    return all;
+  }
+
+  /// The sums over all services. They are not watched.
+  public Totals totals(Snapshot state) {
+    return current(state).totals();
+  }
+
+  private Services current(Snapshot state) {
     Services known = services;
     Object version = state.version(CatalogTables.SERVICES);
     if (known.version() == version) {
-      state.visit(known.all().size());
-      return known.all();
+      return known;
     }
-    List<ServiceDigest> all = new ArrayList<>(known.all().size());
-    var byChange = new IdentityHashMap<ServiceChange, ServiceDigest>(known.all().size());
-    TreeScan<ServiceChange> changes = state.rows(CatalogTables.SERVICE_CHANGES);
-    for (ServiceChange change = changes.next(); change != null; change = changes.next()) {
-      ServiceDigest digest = known.byChange().get(change);
-      digest = digest == null ? digest(state, change.service()) : digest;
+    List<ServiceChange> before = known.changes();
+    List<ServiceChange> changes = new ArrayList<>(before.size());
+    List<ServiceDigest> all = new ArrayList<>(before.size());
+    TreeScan<ServiceChange> rows = state.rows(CatalogTables.SERVICE_CHANGES);
+    int at = 0;
+    for (ServiceChange row = rows.next(); row != null; row = rows.next()) {
+      while (at < before.size()
+          && before.get(at) != row
+          && FoldedName.ORDER.compare(before.get(at).service(), row.service()) <= 0) {
+        at++;
+      }
+      boolean unchanged = at < before.size() && before.get(at) == row;
+      ServiceDigest digest = unchanged ? known.all().get(at++) : digest(state, row.service());
       if (digest != null) {
+        changes.add(row);
         all.add(digest);
-        byChange.put(change, digest);
       }
     }
-    Services current = new Services(version, List.copyOf(all), byChange);
-    services = current;
-    return current.all();
+    known = Services.of(version, changes, all);
+    services = known;
+    return known;
   }
 
   private static @Nullable ServiceDigest digest(Snapshot state, String service) {

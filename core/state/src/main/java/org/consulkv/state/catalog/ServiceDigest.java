@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.consulkv.base.text.FoldedName;
 
 /// The facts about the instances of one service that summaries of the whole catalog need. It refers
@@ -66,13 +65,8 @@ public final class ServiceDigest {
     return instances;
   }
 
-  /// The number of instances of the selected kinds.
-  public int instances(Predicate<Kind> selected) {
-    int count = 0;
-    for (Map.Entry<Kind, Integer> kind : kinds.entrySet()) {
-      count += selected.test(kind.getKey()) ? kind.getValue() : 0;
-    }
-    return count;
+  Map<Kind, Integer> kinds() {
+    return kinds;
   }
 
   /// The tags of all instances, for each spelling of the name.

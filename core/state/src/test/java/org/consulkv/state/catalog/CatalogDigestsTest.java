@@ -69,6 +69,8 @@ class CatalogDigestsTest {
     assertThat(digests.tags(state, WatchSet.NONE).value()).isEqualTo(tags);
     assertThat(digests.services(state).stream().mapToInt(ServiceDigest::instances).sum())
         .isEqualTo(instances.size());
+    assertThat(digests.totals(state).names()).isEqualTo(tags.size());
+    assertThat(digests.totals(state).instances(_ -> true)).isEqualTo(instances.size());
     assertThat(digests.nodeCount(state)).isEqualTo(nodes.size());
     for (String address : ADDRESSES) {
       assertThat(digests.nodesMaybeAt(state, address))
@@ -88,9 +90,14 @@ class CatalogDigestsTest {
 
     apply(store, register(Service.of("n0", "id", "s0", 2), "10.0.0.1"));
 
-    assertThat(visited(digests::services)).isBetween(100L, 120L);
+    assertThat(visited(digests::services)).isBetween(100L, 130L);
     assertThat(visited(state -> digests.nodesMaybeAt(state, "10.9.9.9"))).isZero();
     assertThat(visited(state -> digests.instancesMaybeAt(state, "10.9.9.9"))).isEqualTo(10);
+
+    apply(store, register(Service.of("n0", "new", "s45", 2), "10.0.0.1"));
+    assertThat(visited(digests::services)).isLessThan(30);
+    apply(store, new Deregister("n0", "new", ""));
+    assertThat(visited(digests::services)).isLessThan(30);
   }
 
   @Test

@@ -1,8 +1,5 @@
 package org.consulkv.server.discovery.overview;
 
-import java.util.List;
-import java.util.function.Predicate;
-import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -13,10 +10,11 @@ import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogDigests;
+import org.consulkv.state.catalog.CatalogDigests.Totals;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.catalog.ServiceDigest;
 import org.consulkv.state.catalog.ServiceDigest.Kind;
+import org.consulkv.state.radix.WatchSet;
 
 /// The size of a datacenter's catalog, as `GET /v1/operator/usage` reports it.
 ///
@@ -41,13 +39,13 @@ public record Usage(
             .field(Service.MESH_GATEWAY, "mesh")
             .field(Service.TERMINATING_GATEWAY, "terminating");
 
-    static Kinds of(List<ServiceDigest> services) {
+    static Kinds of(Totals totals) {
       return new Kinds(
-          instances(services, Kind::connectNative),
-          instances(services, Service.PROXY),
-          instances(services, Service.INGRESS_GATEWAY),
-          instances(services, Service.MESH_GATEWAY),
-          instances(services, Service.TERMINATING_GATEWAY));
+          totals.instances(Kind::connectNative),
+          instances(totals, Service.PROXY),
+          instances(totals, Service.INGRESS_GATEWAY),
+          instances(totals, Service.MESH_GATEWAY),
+          instances(totals, Service.TERMINATING_GATEWAY));
     }
   }
 
@@ -60,23 +58,21 @@ public record Usage(
           .field("Nodes");
 
   public static Usage of(Snapshot state, CatalogDigests digests) {
-    List<ServiceDigest> services = digests.services(state);
+    Totals totals = digests.totals(state);
+    long servers =
+        state.all(CatalogTables.SERVICE_NAME, "consul", WatchSet.NONE).toList().stream()
+            .filter(server -> server.kind().isEmpty())
+            .count();
     return new Usage(
-        services.stream().mapToInt(service -> service.tags().size()).sum(),
-        services.stream().mapToInt(ServiceDigest::instances).sum(),
-        Kinds.of(services),
-        instances(
-            services.stream().filter(it -> !FoldedName.same(it.name(), "consul")).toList(), ""),
+        totals.names(),
+        totals.instances(_ -> true),
+        Kinds.of(totals),
+        instances(totals, "") - (int) servers,
         digests.nodeCount(state));
   }
 
-  private static int instances(List<ServiceDigest> services, String kind) {
-    return instances(services, it -> it.name().equals(kind));
-  }
-
-  /// The number of instances of the selected kinds.
-  public static int instances(List<ServiceDigest> services, Predicate<Kind> selected) {
-    return services.stream().mapToInt(service -> service.instances(selected)).sum();
+  private static int instances(Totals totals, String kind) {
+    return totals.instances(it -> it.name().equals(kind));
   }
 
   /// Counts the catalog of this datacenter.
