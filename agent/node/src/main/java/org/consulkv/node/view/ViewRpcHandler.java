@@ -166,10 +166,11 @@ public final class ViewRpcHandler {
     }
 
     CompletableFuture<Bytes> start() {
+      // A stale read would be denied by a state from before the token, and so end a valid view.
       QueryOptions options =
-          query.linearizable()
+          query.linearizable() || server.replica().index() < query.stateIndex()
               ? QueryOptions.DEFAULT
-              : QueryOptions.STALE.staleFrom(query.stateIndex());
+              : QueryOptions.STALE;
       return server
           .gateway()
           .read(envelope, new CurrentView.Latest(subject), options)

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcRateLimiter;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
@@ -64,6 +66,13 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
 
   long calls;
   long answeredBytes;
+
+  /// The settings of the next agent.
+  CacheConfig fetches = CacheConfig.DEFAULT;
+
+  /// Runs whenever a server reads its clock, and so between the steps of a call.
+  Runnable withinCall = () -> {};
+
   private final Store committed = new Store();
   private final List<Bytes> log = new ArrayList<>();
   private final Supplier<Duration> delay;
@@ -104,6 +113,19 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
     }
   }
 
+  private final class ServerClock implements Clock {
+    @Override
+    public Instant now() {
+      return time.now();
+    }
+
+    @Override
+    public long nanos() {
+      withinCall.run();
+      return time.nanos();
+    }
+  }
+
   /// A server.
   final class Member {
     boolean isReachable = true;
@@ -133,7 +155,8 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
       var acl = new AclSettings(true, false, "dc1", "");
       ServerConfig config =
           ServerConfig.of(name, "6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11", "dc1", "127.0.0.1", acl);
-      Server server = Server.start(replica, store, time, time, new SeededRandomSource(1), config);
+      Server server =
+          Server.start(replica, store, new ServerClock(), time, new SeededRandomSource(1), config);
       methods = new RpcMethods();
       new ViewRpcHandler(server, methods.audit(), time, _ -> executor).addTo(methods);
     }
@@ -243,7 +266,7 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
             RpcRateLimiter.NONE,
             _ -> {},
             counters);
-    var limits = new CacheLimits(4096, () -> limitBytes, Duration.ofDays(1), CacheConfig.DEFAULT);
+    var limits = new CacheLimits(4096, () -> limitBytes, Duration.ofDays(1), fetches);
     return new Views(
         new ViewContext(
             Servers.of(router, () -> 1000),

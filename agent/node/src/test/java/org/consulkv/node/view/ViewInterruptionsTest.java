@@ -1,0 +1,88 @@
+package org.consulkv.node.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.config.CacheConfig;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.node.view.Demand.Level;
+import org.consulkv.node.view.ViewAnswer.Source;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.view.CurrentView;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.server.keyvalue.kv.KeySubject;
+import org.consulkv.state.acl.AclCommand;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
+import org.junit.jupiter.api.Test;
+
+/// Denials, refusals and limits that arrive while an agent has a view.
+class ViewInterruptionsTest {
+  private static final KeySubject KEYS = new KeySubject(Key.of("app/"), true);
+  private static final KeySubject OTHER = new KeySubject(Key.of("other"), false);
+  private static final String TOKEN = Writes.secret(0);
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final SimulatedServers servers = new SimulatedServers(() -> Duration.ofMillis(1));
+  private Views views = agent();
+
+  private Views agent() {
+    return servers.newAgent(1, 1 << 20, new LastKnownPolicy(HOUR, HOUR), _ -> {});
+  }
+
+  private void createTokenAndKeys() {
+    servers.commit(new AclCommand.Create(Writes.policy(0, Writes.EVERYTHING)));
+    servers.commit(Writes.token(0, null));
+    servers.commit(Writes.put("app/a", "1"));
+    servers.commit(Writes.put("other", "1"));
+    pass(1);
+  }
+
+  private void pass(long seconds) {
+    servers.time.advance(Duration.ofSeconds(seconds));
+  }
+
+  private static Demand demand(Level level) {
+    return new Demand(level, QueryOptions.ANY_AGE, level != Level.STALE, Duration.ofSeconds(3));
+  }
+
+  private CompletableFuture<ViewAnswer<View<KvEntry>>> ask(KeySubject subject, Level level) {
+    CompletableFuture<ViewAnswer<View<KvEntry>>> answer = views.get(subject, TOKEN, demand(level));
+    pass(4);
+    return answer;
+  }
+
+  /// Starts a blocking query for the next change.
+  private RecordedRead<View<KvEntry>> watch(Level level, long index) {
+    var read = new RecordedRead<View<KvEntry>>(servers.executor, _ -> {});
+    new ViewReads(views, servers.executor, Account.ofSlots(1 << 30))
+        .read(
+            new CurrentView<>(KEYS, null),
+            TOKEN,
+            new Demand(level, QueryOptions.ANY_AGE, true, Duration.ofSeconds(3)),
+            QueryOptions.STALE.blocking(index, Duration.ofMinutes(10)),
+            ResultEncoder.none(),
+            read);
+    pass(1);
+    assertThat(read.hasEnded()).isFalse();
+    return read;
+  }
+
+  @Test
+  void keepsTheLastKnownViewIfOnlyAServerWithAnOlderStateDeniesIt() {
+    servers.members.getFirst().loseLeader();
+    createTokenAndKeys();
+    assertThat(ask(KEYS, Level.LINEARIZABLE)).isCompleted();
+
+    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    pass(10);
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(ask(KEYS, Level.STALE).join().source()).isEqualTo(Source.LAST_KNOWN);
+    }
+  }
+}
