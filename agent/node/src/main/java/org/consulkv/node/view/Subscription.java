@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
 import org.consulkv.limits.rate.TokenBucket;
@@ -58,6 +59,7 @@ final class Subscription<E> {
   private final Subject<E> subject;
   private final ViewContext context;
   private final Consumer<Subscription<E>> onResize;
+  private final LongConsumer onUnknownToken;
   private final PeriodicTask loop;
   private final TokenBucket rate;
   private final SharedCall stale;
@@ -93,7 +95,13 @@ final class Subscription<E> {
   private record Call(boolean linearizable, boolean isPoll, Duration maxWait) {}
 
   /// @param onResize is called when the view has changed or ended
-  Subscription(Subject<E> subject, ViewContext context, Consumer<Subscription<E>> onResize) {
+  /// @param onUnknownToken gets the index of a server's state that lacks the token
+  Subscription(
+      Subject<E> subject,
+      ViewContext context,
+      Consumer<Subscription<E>> onResize,
+      LongConsumer onUnknownToken) {
+    this.onUnknownToken = onUnknownToken;
     this.subject = subject;
     this.context = context;
     this.onResize = onResize;
@@ -288,6 +296,9 @@ final class Subscription<E> {
     ViewUpdate update = CHANGES.decodeResponse(answer);
     if (update.denied()) {
       close();
+      if (update.unknownAtIndex() > 0) {
+        onUnknownToken.accept(update.unknownAtIndex());
+      }
       throw NoViewException.refused("the token may not read the view");
     }
     ViewCopy<E> next = ViewCopy.of(subject, base, update, now());

@@ -51,8 +51,6 @@ public final class ViewRpcHandler {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final long MAX_WAIT_MILLIS = 600_000;
-  private static final Bytes DENIED =
-      CHANGES.encodeResponse(new ViewUpdate(true, Bytes.EMPTY, 0, 0, false, 0));
 
   private final Server server;
   private final CallAudit audit;
@@ -111,6 +109,7 @@ public final class ViewRpcHandler {
     var event =
         new CallAudit.Call(
             CHANGES.name(), "read", peer, query.token(), () -> List.of(subject.resource()));
+    long arrivalIndex = server.replica().index();
     var wait = new CompletableFuture<Future<?>>();
     RunningCall call =
         RpcErrors.translate(() ->
@@ -118,10 +117,16 @@ public final class ViewRpcHandler {
                 .runRead(event, trail -> new Call<>(query, subject, peer, trail, wait).start())
                 .exceptionallyCompose(failure ->
                     PermissionDeniedException.isDenial(AsyncErrors.cause(failure))
-                        ? CompletableFuture.completedFuture(DENIED)
+                        ? CompletableFuture.completedFuture(denied(failure, arrivalIndex))
                         : CompletableFuture.failedFuture(failure)));
     AsyncErrors.report(wait.thenAccept(read -> park(call, read, query.needsLeader())));
     return call;
+  }
+
+  private static Bytes denied(Throwable failure, long arrivalIndex) {
+    long unknownAtIndex = RpcErrors.isUnknownToken(failure) ? arrivalIndex : 0;
+    return CHANGES.encodeResponse(
+        new ViewUpdate(true, Bytes.EMPTY, 0, 0, false, 0, unknownAtIndex));
   }
 
   private void park(RunningCall call, Future<?> read, boolean needsLeader) {
@@ -221,7 +226,8 @@ public final class ViewRpcHandler {
               server.replica().index(),
               server.tokens().lifeLeft(caller).map(left -> Math.max(1, left.toMillis())).orElse(0L),
               contact.knownLeader(),
-              TimeUnit.MILLISECONDS.convert(contact.last())));
+              TimeUnit.MILLISECONDS.convert(contact.last()),
+              0));
     }
   }
 }

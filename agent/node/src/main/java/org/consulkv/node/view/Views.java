@@ -136,7 +136,19 @@ public final class Views implements AutoCloseable {
         resized -> {
           changed(resized);
           count(key, resized);
-        });
+        },
+        index -> closeAllOf(key.tokenHash, index));
+  }
+
+  /// Ends the views of a deleted token, also those that nobody follows. A view from a later state
+  /// stays, because the token may be newer than the server's state.
+  private void closeAllOf(Bytes tokenHash, long unknownAtIndex) {
+    subscriptions.forEach((key, subscription) -> {
+      ViewCopy<?> copy = key.tokenHash.equals(tokenHash) ? subscription.state().copy() : null;
+      if (copy != null && copy.stateIndex() <= unknownAtIndex) {
+        subscription.close();
+      }
+    });
   }
 
   private void changed(Subscription<?> subscription) {

@@ -85,4 +85,31 @@ class ViewInterruptionsTest {
       assertThat(ask(KEYS, Level.STALE).join().source()).isEqualTo(Source.LAST_KNOWN);
     }
   }
+
+  @Test
+  void forgetsAllViewsOfATokenThatWasDeleted() {
+    createTokenAndKeys();
+    assertThat(ask(KEYS, Level.STALE)).isCompleted();
+    assertThat(ask(OTHER, Level.STALE)).isCompleted();
+    servers.commit(new AclCommand.DeleteToken(Writes.id(0)));
+    pass(1);
+    assertThat(ask(OTHER, Level.STALE)).isCompletedExceptionally();
+
+    servers.members.forEach(SimulatedServers.Member::cutOff);
+
+    assertThat(ask(KEYS, Level.STALE)).isCompletedExceptionally();
+  }
+
+  @Test
+  void keepsTheOtherViewsOfATokenThatAServerDoesNotKnowYet() {
+    servers.members.getFirst().loseLeader();
+    createTokenAndKeys();
+    assertThat(ask(KEYS, Level.LINEARIZABLE)).isCompleted();
+    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    pass(10);
+
+    assertThat(ask(OTHER, Level.STALE)).isCompletedExceptionally();
+
+    assertThat(ask(KEYS, Level.STALE)).isCompleted();
+  }
 }
