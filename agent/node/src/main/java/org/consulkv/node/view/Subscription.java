@@ -384,6 +384,13 @@ final class Subscription<E> {
     return previous.replaced;
   }
 
+  /// As [#lose], but the signal also reaches the readers that have outlasted an earlier loss.
+  private synchronized ChangeSignal interrupt() {
+    State<E> previous = state;
+    state = new State<>(copy(), false, previous.writes, new ChangeSignal());
+    return previous.replaced;
+  }
+
   private Throwable failed(Call call, Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof NoViewException || cause instanceof CancellationException) {
@@ -403,7 +410,7 @@ final class Subscription<E> {
           .log("view was refused, requests are forwarded");
     }
     if (call.isPoll) {
-      lose().signal();
+      (isOutage ? lose() : interrupt()).signal();
     }
     return isOutage ? NoViewException.outage(reason) : NoViewException.refused(reason);
   }

@@ -114,7 +114,8 @@ public final class ViewReads {
   /// A blocking query, which fails when its readers must start again.
   ///
   /// @param from has the timeline and the permissions with which the wait has begun
-  /// @param needsLeader whether it ends with the loss of the subscription
+  /// @param needsLeader whether it ends with any loss of the subscription, and not only with a
+  ///   refusal
   private record Query<E, T, R>(
       Subscription<E> subscription,
       ViewRead<E, T> read,
@@ -127,7 +128,7 @@ public final class ViewReads {
       Subscription.State<E> state = subscription.state();
       watches.add(state.replaced());
       View<E> view = state.view();
-      if (view == null || (needsLeader && !state.isLive())) {
+      if (view == null || (!state.isLive() && (needsLeader || subscription.isRefused()))) {
         throw new Interruption(true);
       }
       if (!view.position().continues(from)) {

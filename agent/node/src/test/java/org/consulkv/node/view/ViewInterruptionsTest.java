@@ -112,4 +112,15 @@ class ViewInterruptionsTest {
 
     assertThat(ask(KEYS, Level.STALE)).isCompleted();
   }
+
+  @Test
+  void forwardsAStaleBlockingQueryWhenAServerRefusesItsView() {
+    createTokenAndKeys();
+    RecordedRead<?> waiting = watch(Level.STALE, ask(KEYS, Level.STALE).join().value().index());
+
+    servers.commit(Writes.put("app/large", "x".repeat(300_000)));
+    pass(1);
+
+    assertThat(waiting.isForwarded).isTrue();
+  }
 }
