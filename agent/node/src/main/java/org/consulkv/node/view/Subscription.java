@@ -72,6 +72,10 @@ final class Subscription<E> {
   private volatile Rest rest = Rest.IDLE;
   private volatile boolean closed;
   private int waiters;
+
+  /// Those of the waiters that have not asked for a cached answer.
+  private int promptWaiters;
+
   private @Nullable Future<?> poll;
 
   /// @param copy null before the first answer, and after the end
@@ -88,7 +92,8 @@ final class Subscription<E> {
   private enum Rest {
     NONE,
     IDLE,
-    EMPTY
+    EMPTY,
+    RATE
   }
 
   /// @param isPoll whether the loop makes it
@@ -185,13 +190,19 @@ final class Subscription<E> {
   }
 
   /// Counts the blocking queries, which keep the view followed.
-  void addWaiters(int count) {
+  ///
+  /// @param isPrompt whether `cache.entry_fetch_rate` must not delay them, as the watch of a lock
+  void addWaiters(int count, boolean isPrompt) {
     synchronized (this) {
       waiters += count;
+      promptWaiters += isPrompt ? count : 0;
     }
     follow();
     if (count > 0) {
       endRest(Rest.EMPTY);
+      if (isPrompt) {
+        endRest(Rest.RATE);
+      }
     }
   }
 
@@ -243,6 +254,10 @@ final class Subscription<E> {
       rest = Rest.EMPTY;
       return EMPTY_PAUSE;
     }
+    if (promptWaiters > 0) {
+      return Duration.ZERO;
+    }
+    rest = Rest.RATE;
     return Duration.ofNanos(rate.takeNanos(now()));
   }
 

@@ -255,7 +255,8 @@ public final class ViewReads {
       Position at = found.value().position();
       var from = new Position(at.timeline(), at.permissions(), 1, at.thresholdPercent());
       var waiting = new Query<>(subscription, read, encoder, from, !views.outlastsServers(demand));
-      subscription.addWaiters(1);
+      boolean isPrompt = demand.level() != Demand.Level.CACHED;
+      subscription.addWaiters(1, isPrompt);
       Timers.Scheduled timer =
           views
               .context()
@@ -267,7 +268,7 @@ public final class ViewReads {
           () -> {
             endWait = () -> {};
             timer.cancel();
-            subscription.addWaiters(-1);
+            subscription.addWaiters(-1, isPrompt);
           };
       var delivery = new Delivery(found, subscription);
       ParkedQuery parked = blocking.ask(waiting, options.queryBytes(), options.index(), delivery);

@@ -123,4 +123,26 @@ class ViewInterruptionsTest {
 
     assertThat(waiting.isForwarded).isTrue();
   }
+
+  @Test
+  void limitsTheRateOfFetchesOnlyWhileAllWaitingReadersAcceptTheCache() {
+    servers.fetches = new CacheConfig(0.001, 1);
+    views = agent();
+    createTokenAndKeys();
+    var _ = ask(KEYS, Level.CACHED);
+    for (int i = 0; i < 3; i++) {
+      servers.commit(Writes.put("app/a", "change " + i));
+      pass(1);
+    }
+    long latest = servers.states.getLast().index();
+    assertThat(ask(KEYS, Level.CACHED).join().value().index()).isLessThan(latest);
+
+    for (int i = 0; i < 3; i++) {
+      RecordedRead<?> waiting = watch(Level.LINEARIZABLE, servers.states.getLast().index());
+      servers.commit(Writes.put("app/a", "lock " + i));
+      pass(1);
+
+      assertThat(waiting.answer).isNotNull();
+    }
+  }
 }
