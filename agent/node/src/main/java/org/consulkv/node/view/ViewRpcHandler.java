@@ -188,6 +188,7 @@ public final class ViewRpcHandler {
       if (isCurrent && query.waitMillis() == 0) {
         return CompletableFuture.completedFuture(update(Bytes.EMPTY));
       }
+      Caller before = Objects.requireNonNull(envelope.caller());
       // Also without a wait it is a blocking query, to share the evaluation with all others.
       long seen = isCurrent ? base.index() : 0;
       long millis =
@@ -199,6 +200,10 @@ public final class ViewRpcHandler {
                   envelope,
                   new CurrentView<>(subject, server.capabilities().views()),
                   QueryOptions.STALE.blocking(seen, Duration.ofMillis(millis)));
+      // The read notices only later changes of permissions. The agent's next call finds this one.
+      if (isCurrent && !read.isDone() && before.unchanged().isEmpty() && read.cancel(false)) {
+        return CompletableFuture.completedFuture(update(Bytes.EMPTY));
+      }
       if (!read.isDone()) {
         wait.complete(read);
       }

@@ -145,4 +145,33 @@ class ViewInterruptionsTest {
       assertThat(waiting.answer).isNotNull();
     }
   }
+
+  @Test
+  void replacesTheViewWhicheverStepOfACallAChangeOfPermissionsInterrupts() {
+    createTokenAndKeys();
+    var stepsLeft = new AtomicInteger();
+    servers.withinCall =
+        () -> {
+          if (stepsLeft.decrementAndGet() == 0) {
+            servers.commit(new AclCommand.Update(Writes.policy(0, "")));
+            servers.heal();
+          }
+        };
+    int step = 0;
+    while (true) {
+      views = agent();
+      stepsLeft.set(++step);
+      var _ = ask(KEYS, Level.CACHED);
+      if (stepsLeft.get() > 0) {
+        break;
+      }
+      pass(1);
+      List<KvEntry> rows = ask(KEYS, Level.CACHED).join().value().rows();
+      assertThat(rows).as("after a change in step %d", step).isEmpty();
+      views.close();
+      servers.commit(new AclCommand.Update(Writes.policy(0, Writes.EVERYTHING)));
+      pass(1);
+    }
+    assertThat(step).isGreaterThan(4);
+  }
 }
