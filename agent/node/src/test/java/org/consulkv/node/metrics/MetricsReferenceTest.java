@@ -48,8 +48,12 @@ class MetricsReferenceTest {
                   + " without labels."),
           new Topic(
               "HTTP and DNS",
-              "api|dns|last_known|client\\.api|client\\.rpc\\.error|cache",
+              "api|dns|client\\.api|client\\.rpc\\.error|cache",
               "The label `path` names the route, such as `v1_kv_` for all paths under `/v1/kv/`."),
+          new Topic(
+              "Views and last known answers",
+              "views|last_known",
+              "Only client agents keep [views](views.md) and [last known answers](outage.md)."),
           new Topic(
               "Calls between agents",
               "rpc|client\\.rpc(?!\\.error)",
