@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 final class ConfigDecoder {
+  private static final int MAX_LISTED_KEYS = 3;
+
   private final KeySchema schema;
   private final String file;
   private final boolean showLines;
@@ -62,12 +64,16 @@ final class ConfigDecoder {
       }
     }
     unknown.forEach((path, field) ->
-        error(
-            field.line(),
-            "invalid config key " + path,
-            Choices.nearest(field.name(), new TreeSet<>(keys.keySet()))
-                .map(key -> "; did you mean \"" + key + "\"?")
-                .orElse("")));
+        error(field.line(), "invalid config key " + path, keyHint(field.name(), keys)));
+  }
+
+  /// Suggests the nearest key, or lists the keys of a small block.
+  private static String keyHint(String name, Map<String, KeySpec> keys) {
+    var names = new TreeSet<>(keys.keySet());
+    boolean listable = !names.isEmpty() && names.size() <= MAX_LISTED_KEYS;
+    return listable || Choices.nearest(name, names).isPresent()
+        ? "; " + Choices.hint(name, names)
+        : "";
   }
 
   /// Finds a key. Services and checks may also use the API's spelling, such as `EnableTagOverride`.

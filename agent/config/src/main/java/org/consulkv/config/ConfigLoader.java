@@ -230,6 +230,9 @@ public final class ConfigLoader {
     if (values.flag("read_replica") && !config.role().server()) {
       warnings.add("The 'read_replica' field has no effect on a client agent.");
     }
+    if (config.role().server() && !config.lastKnown().equals(LastKnownConfig.DEFAULT)) {
+      warnings.add("The 'last_known' block has no effect on a server: set it on client agents.");
+    }
     if (config.checks().scripts() && !values.flag("acl.enabled")) {
       warnings.add(
           "enable_script_checks is set without acl.enabled: every caller of the HTTP API can run"

@@ -36,6 +36,14 @@ class ConfigLoaderErrorsTest {
   }
 
   @Test
+  void listsTheKeysOfASmallBlock() {
+    assertRefused(
+        "x.hcl",
+        "health_thresholds { web = \"50%\" }",
+        "invalid config key health_thresholds.web; expected key_prefixes or services");
+  }
+
+  @Test
   void reportsTheKeyAndTheExpectedType() {
     assertRefused(
         "x.hcl",

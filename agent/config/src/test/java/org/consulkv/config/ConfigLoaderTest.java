@@ -101,6 +101,15 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void warnsAboutLastKnownAnswersOnlyOnAServer() {
+    String block = "last_known { key_prefixes = [\"config/\"] }";
+    assertThat(files.load("x.hcl", block).warnings()).isEmpty();
+    assertThat(files.load("x.hcl", "server = true " + block).warnings())
+        .containsExactly(
+            "The 'last_known' block has no effect on a server: set it on client agents.");
+  }
+
+  @Test
   void warnsAboutInactiveKeysInListsOfBlocks() {
     String check = "checks = [{ name = \"c\" ttl = \"1s\" shell = \"/bin/sh\" }]";
     assertThat(files.load("x.hcl", check).warnings())
