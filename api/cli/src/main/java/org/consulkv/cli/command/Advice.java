@@ -81,7 +81,8 @@ public final class Advice {
           "The servers have no leader: a majority of them must run and reach each other.", DOCTOR);
     } else if (says(failure, "No known Consul servers")) {
       return List.of(
-          "The agent knows no server; \"consul join ADDRESS\" connects it to one.", DOCTOR);
+          "The servers are down, or the agent has not joined them (\"consul join ADDRESS\").",
+          DOCTOR);
     } else if (says(failure, "No path to datacenter")) {
       return List.of("The agent reaches no server of that datacenter.", knownDatacenters());
     } else if (says(failure, "ACL support disabled")) {
