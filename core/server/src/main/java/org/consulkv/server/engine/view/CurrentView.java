@@ -28,8 +28,8 @@ public record CurrentView<E>(Subject<E> of, @Nullable ViewHistory history)
 
   @Override
   public Indexed<View<E>> evaluate(ReadContext context) {
-    Position position = new Latest(of).evaluate(context).value().position();
-    View<E> view = Objects.requireNonNull(history).view(of, position, context);
+    Latest.Found latest = new Latest(of).evaluate(context).value();
+    View<E> view = Objects.requireNonNull(history).view(of, latest, context);
     if (view.head().hidesRows()) {
       context.reportHidden();
     }

@@ -36,11 +36,17 @@ public final class ViewHistory {
   /// Returns the view in the context's snapshot, or a later one.
   ///
   /// @throws ApiException if it has more than [View#MAX_ROWS]
-  <E> View<E> view(Subject<E> subject, Position position, ReadContext context) {
+  <E> View<E> view(Subject<E> subject, CurrentView.Latest.Found latest, ReadContext context) {
+    Position position = latest.position();
     var key =
         new Key(subject, position.timeline(), position.permissions(), context.store().generation());
-    Entry<E> entry = entry(key);
     Snapshot snapshot = context.snapshot();
+    // Anybody can ask for names that do not exist, so they must not displace the histories.
+    if (!latest.hasRows() && entries.peek(key) == null) {
+      return View.of(
+          subject, new View.Head(position, snapshot.restoreIndex(), false, false), List.of());
+    }
+    Entry<E> entry = entry(key);
     View<E> known = entry.atLeast(position, snapshot.index());
     if (known != null) {
       snapshot.visit(known.rows().size()); // large views pause between two answers
