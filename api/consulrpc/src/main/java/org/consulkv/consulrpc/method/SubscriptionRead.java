@@ -36,19 +36,28 @@ final class SubscriptionRead {
     String service = call.required("ServiceName");
     Subject<Health> subject =
         call.flag("Connect") ? new MeshSubject(service) : new ServiceSubject(service);
-    var base =
+    var sent =
         new Position(
             call.field("Timeline").asLong(),
             call.field("Permissions").asLong(),
             call.field("Index").asLong());
     return call.readPart(
             new CurrentView<>(subject, call.capabilities().views()),
-            view ->
-                view.shared(
-                    new Since(base),
-                    Result.class,
-                    () -> new Result(json -> write(json, view, base))))
+            view -> {
+              Position base = base(view, sent);
+              return view.shared(
+                  new Since(base), Result.class, () -> new Result(json -> write(json, view, base)));
+            })
         .thenApply(answer -> new POJONode(answer.body().json()));
+  }
+
+  /// The position that the reply continues from; [Position#NONE] if it needs all instances.
+  /// Subscriptions carry no verdict of the health threshold, so their positions lack it.
+  static Position base(View<Health> view, Position sent) {
+    var base =
+        new Position(
+            sent.timeline(), sent.permissions(), sent.index(), view.position().thresholdPercent());
+    return view.changesSince(base).isPresent() ? base : Position.NONE;
   }
 
   private static void write(JsonGenerator json, View<Health> view, Position base)
