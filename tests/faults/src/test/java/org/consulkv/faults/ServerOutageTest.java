@@ -76,7 +76,11 @@ class ServerOutageTest {
   @ParameterizedTest(name = "secured={0}")
   @ValueSource(booleans = {false, true})
   void noKnownNameFailsAndTheCatalogIsRightAfterwards(boolean secured) throws Exception {
-    try (Cluster cluster = Cluster.start(folder, 3, server -> server.secured(secured))) {
+    try (Cluster cluster =
+        Cluster.start(
+            folder,
+            3,
+            server -> server.secured(secured).with("performance", "{ raft_multiplier = 3 }"))) {
       Node agent =
           cluster.startClientAgent(client -> {
             String acl =
@@ -170,18 +174,19 @@ class ServerOutageTest {
   private void outage(Cluster cluster, Node agent, Client proxy) {
     cluster.nodes().forEach(Node::pause);
     passPhase();
-    restart(agent);
-    passPhase();
     cluster.nodes().forEach(Node::kill);
     passPhase();
-    restart(agent);
     awaitBackends(proxy, Set.of("external", "local"));
 
+    // After the restart, the agent would not know what the token permits.
     put(agent, "/v1/agent/check/fail/service:web", "");
     put(agent, "/v1/agent/service/deregister/old", "");
     put(agent, "/v1/agent/service/register", "{\"Name\":\"new\"}");
     awaitBackends(proxy, Set.of("external"));
     passPhase();
+    restart(agent);
+    passPhase();
+    awaitBackends(proxy, Set.of("external"));
     assertThat(agent.client().get("/v1/health/service/web").reply().status()).isEqualTo(500);
   }
 

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
@@ -43,7 +45,8 @@ final class InstanceAnswers {
   private final @Nullable Report report;
   private long metaBytes;
 
-  /// Receives the ID and the record of each instance on a node of this datacenter.
+  /// Receives the ID and the record of each instance on a node of this datacenter, unless an
+  /// instance on another node has the same record.
   record Report(String node, BiConsumer<String, Record> listener) {}
 
   InstanceAnswers(Zone zone, AliasResolver aliases, Record soa, @Nullable Report report) {
@@ -79,14 +82,25 @@ final class InstanceAnswers {
   }
 
   private void report(List<Health> instances, Question question, Report to) {
-    for (Health instance : instances) {
-      if (FoldedName.same(instance.node().name(), to.node())
-          && zone.isLocal(datacenter(instance.node()))) {
-        choices(List.of(instance), question, 0)
-            .forEach(choice ->
-                to.listener().accept(instance.service().id(), choice.records().getFirst()));
-      }
+    Predicate<Health> isOnNode =
+        one ->
+            FoldedName.same(one.node().name(), to.node()) && zone.isLocal(datacenter(one.node()));
+    List<Health> onNode = instances.stream().filter(isOnNode).toList();
+    if (onNode.isEmpty()) {
+      return;
     }
+    Set<Record> ofOthers = records(instances.stream().filter(isOnNode.negate()).toList(), question);
+    for (Health instance : onNode) {
+      records(List.of(instance), question).stream()
+          .filter(record -> !ofOthers.contains(record))
+          .forEach(record -> to.listener().accept(instance.service().id(), record));
+    }
+  }
+
+  private Set<Record> records(List<Health> instances, Question question) {
+    return choices(instances, question, 0).stream()
+        .map(choice -> choice.records().getFirst())
+        .collect(Collectors.toSet());
   }
 
   private List<RecordGroup> addresses(List<Health> instances, Question question, long ttl) {
