@@ -261,7 +261,9 @@ public final class RunningAgent implements Agent {
       new HostGauges(metrics, Path.of("/proc"), disk, WorkerThreads.of("host-gauges", 1)).start();
     }
     metrics.gauge(GaugeMetric.VERSION, () -> 1, Version.NUMBER, "");
-    metrics.gauge(GaugeMetric.CACHE_ENTRIES_COUNT, node.router()::cachedAnswers);
+    metrics.gauge(
+        GaugeMetric.CACHE_ENTRIES_COUNT,
+        () -> node.router().cachedAnswers() + node.views().map(Views::size).orElse(0));
     var expiry =
         new CertificateExpiry(metrics, config().telemetry().certificates(), dependencies.clock());
     boolean issued = config().rpcTls().autoEncrypt().tls();
