@@ -107,6 +107,7 @@ final class AgentProgram {
           DnsServer dns = serveDns(agent, dependencies);
           SystemTimers pauseTimers = new SystemTimers()) {
         ConsulAgents.serve(agent);
+        agent.rpc().setStarting(false);
         announceDns(dns);
         config.addresses().http().forEach(address -> announce(address, "HTTP"));
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));

@@ -33,7 +33,6 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.snapshot.ScheduledSnapshots;
 import org.consulkv.node.takeover.Mode;
 import org.consulkv.node.takeover.ModeController;
-import org.consulkv.node.view.ViewRpcHandler;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
@@ -135,7 +134,7 @@ final class ServerNode implements AutoCloseable {
     Store store = new Store(HeapShare.CHANGE_LOG.bytes(), WorkerThreads.of("state-settle", 1));
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
-    ViewRpcHandler.addPlaceholderTo(rpcMethods.openTo(CallerRole.AGENT));
+    rpcMethods.setStarting(true);
     if (config.audit().enabled()) {
       rpcMethods.audit().enable();
     }

@@ -141,7 +141,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                 ? new RpcException(
                     Reason.REFUSED,
                     "the request to " + method + " is longer than " + limitBytes + " bytes")
-                : refusal(caller, method));
+                : refusal(methods, caller, method));
         stopIfAnonymousAndDone(context);
       }
     }
@@ -183,18 +183,16 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
             .addKeyValue("address", context.channel().remoteAddress())
             .log("refused an RPC that requires the certificate of a server");
       }
-      fail(context, call, refusal(caller, method));
+      fail(context, call, refusal(methods, caller, method));
     }
     stopIfAnonymousAndDone(context);
   }
 
   /// The error for a call that the caller's role does not permit. Another server may accept it.
-  static RpcException refusal(CallerRole caller, String method) {
-    return new RpcException(
-        Reason.UNREACHABLE,
-        caller == CallerRole.ANONYMOUS
-            ? CallerRole.CERTIFICATE_REQUIRED
-            : "unknown method " + method + ", or it requires the certificate of a server");
+  static RpcException refusal(RpcMethods methods, CallerRole caller, String method) {
+    return caller == CallerRole.ANONYMOUS
+        ? new RpcException(Reason.UNREACHABLE, CallerRole.CERTIFICATE_REQUIRED)
+        : methods.missing(method, ", or it requires the certificate of a server");
   }
 
   private void stopIfAnonymousAndDone(ChannelHandlerContext context) {
@@ -299,10 +297,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
         counted == null ? null : counted.new Call(request.memoryBytes());
     CompletableFuture<Bytes> answer;
     try {
-      RpcHandler handler =
-          methods
-              .handler(method)
-              .orElseThrow(() -> new RpcException(Reason.UNREACHABLE, "unknown method " + method));
+      RpcHandler handler = methods.handler(method).orElseThrow(() -> methods.missing(method, ""));
       Optional<EventLoop> loop =
           caller == CallerRole.SERVER
               ? Optional.of(context.channel().eventLoop())

@@ -96,8 +96,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
       ChannelHandlerContext context, String method, RequestStream in, ResponseStream out) {
     try (var _ = admit(method)) {
       RpcStreamHandler handler =
-          methods.stream(method)
-              .orElseThrow(() -> new RpcException(Reason.UNREACHABLE, "unknown method " + method));
+          methods.stream(method).orElseThrow(() -> methods.missing(method, ""));
       var _ =
           peer.calls(() -> {
             handler.answer(in, out);
@@ -124,7 +123,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private Turns.Slot admit(String method) {
     if (!methods.permits(caller, method)) {
-      throw ServerCallHandler.refusal(caller, method);
+      throw ServerCallHandler.refusal(methods, caller, method);
     }
     return streams.await(CallerId.ofAddress(peer.ip()));
   }

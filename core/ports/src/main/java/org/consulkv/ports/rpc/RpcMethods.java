@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
@@ -26,6 +27,7 @@ public final class RpcMethods {
   private final Decorator decorator;
   private final CallAudit audit;
   private final AtomicReference<@Nullable Protocol> otherProtocol;
+  private final AtomicBoolean starting;
   private final RequestGate gate;
   private final boolean gated;
   private final Admission admission;
@@ -77,6 +79,7 @@ public final class RpcMethods {
     this.decorator = decorator;
     audit = new CallAudit();
     otherProtocol = new AtomicReference<>();
+    starting = new AtomicBoolean();
     gate = RequestGate.opened();
     gated = false;
     admission = Admission.SERVERS;
@@ -89,6 +92,7 @@ public final class RpcMethods {
     decorator = all.decorator;
     audit = all.audit;
     otherProtocol = all.otherProtocol;
+    starting = all.starting;
     this.gate = gate;
     this.gated = gated;
     this.admission = admission;
@@ -188,6 +192,21 @@ public final class RpcMethods {
     }
     var _ = answer.whenComplete((_, _) -> gate.leave());
     return answer;
+  }
+
+  /// Sets whether methods are still being added.
+  public void setStarting(boolean isStarting) {
+    starting.set(isStarting);
+  }
+
+  /// The error for a method that does not exist. Callers take "unknown method" for a sign of an
+  /// earlier release, so a server that is still adding its methods must not report that.
+  ///
+  /// @param detail is appended to "unknown method NAME"
+  public RpcException missing(String method, String detail) {
+    return new RpcException(
+        RpcException.Reason.UNREACHABLE,
+        starting.get() ? "this server is starting" : "unknown method " + method + detail);
   }
 
   /// The names of all methods, sorted.
