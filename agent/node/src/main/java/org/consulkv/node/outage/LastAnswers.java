@@ -35,6 +35,9 @@ public final class LastAnswers {
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
   private static final int MAX_DESTINATIONS = 256;
 
+  /// Servers that have lost the same leader report ages that differ by less than this.
+  private static final Duration AGE_TOLERANCE = Duration.ofSeconds(5);
+
   /// The memory of an entry without its answer.
   private static final int ENTRY_BYTES = 384;
 
@@ -131,7 +134,8 @@ public final class LastAnswers {
   }
 
   private Verdict received(Id id, StaleRead read, Bytes answer) {
-    Verdict verdict = read.judge(answer);
+    Verdict judged = read.judge(answer);
+    Verdict verdict = isBehindLastAnswer(id, judged) ? Other.UNAVAILABLE : judged;
     Destination destination = destinations.get(read.destination());
     if (destination != null && verdict != Other.UNAVAILABLE) {
       destination.answered();
@@ -148,6 +152,15 @@ public final class LastAnswers {
       case Other.UNAVAILABLE, Other.UNRELATED -> {}
     }
     return verdict;
+  }
+
+  /// A server that was started during an outage has no leader, and may have no data at all.
+  private boolean isBehindLastAnswer(Id id, Verdict verdict) {
+    if (!(verdict instanceof Keep(Duration serverAge)) || serverAge.compareTo(AGE_TOLERANCE) <= 0) {
+      return false;
+    }
+    Entry last = entries.peek(id);
+    return last != null && isUsable(last) && serverAge.compareTo(age(last).plus(AGE_TOLERANCE)) > 0;
   }
 
   private void failed(Id id, StaleRead read, Throwable cause, CompletableFuture<Result> result) {

@@ -61,6 +61,17 @@ class LastAnswersTest {
   }
 
   @Test
+  void prefersItsAnswerToThatOfAServerWithAnOlderState() {
+    web.answered(answers, "one");
+    time.advance(Duration.ofSeconds(30));
+    web.serverAge = Duration.ofDays(365);
+    assertThat(web.answered(answers, "empty")).isEqualTo("one 30s old");
+    assertThat(web.refused(answers)).isEqualTo("one 30s old");
+    web.serverAge = Duration.ofSeconds(31);
+    assertThat(web.answered(answers, "two")).isEqualTo("two");
+  }
+
+  @Test
   void givesNoAnswerFromAnotherHistoryOfTheCluster() {
     web.answered(answers, "one");
     timeline = 2;
