@@ -13,12 +13,16 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 ///
 /// Threading: thread-safe.
 ///
-/// @param served runs for each last known view that a caller gets
-record LocalOverlay(LocalInstances local, Runnable served) implements Views.Overlay {
+/// @param onServed runs for each last known view that a caller gets
+record LocalOverlay(LocalInstances local, Runnable onServed) implements Views.Overlay {
+  @Override
+  public void served() {
+    onServed.run();
+  }
+
   @Override
   @SuppressWarnings("unchecked") // the subject determines the type of the rows
   public <E> View<E> apply(View<E> view) {
-    served.run();
     if (!(view.subject() instanceof ServiceSubject)) {
       return view;
     }

@@ -97,7 +97,12 @@ final class Subscription<E> {
   }
 
   /// @param isPoll whether the loop makes it
-  private record Call(boolean linearizable, boolean isPoll, Duration maxWait) {}
+  private record Call(boolean linearizable, boolean isPoll, Duration maxWait) {
+    /// A confirmation does not wait for a leader, because the forwarded request would wait again.
+    boolean needsLeader() {
+      return isPoll || linearizable;
+    }
+  }
 
   /// @param onResize is called when the view has changed or ended
   /// @param onUnknownToken gets the index of a server's state that lacks the token
@@ -279,7 +284,7 @@ final class Subscription<E> {
             base == null ? Position.NONE : base.view().position(),
             base == null ? 0 : base.stateIndex(),
             call.linearizable,
-            call.isPoll,
+            call.needsLeader(),
             call.maxWait.toMillis(),
             context.limits().bytes().getAsLong() / 4);
     CompletableFuture<Bytes> sent =

@@ -45,14 +45,17 @@ record ViewCopy<E>(
             ? base.view
             : ViewEncoding.decode(subject, base == null ? null : base.view, update.changes());
     boolean continues = base != null && base.hasTimelineOf(view);
-    return new ViewCopy<>(
-        view,
-        continues ? Objects.requireNonNull(base).rowBytesOf(view) : bytesOf(view.rows()),
-        update.stateIndex(),
-        new ReplicaStatus.Contact(
-            update.knownLeader(), Duration.ofNanos(nanos(update.lastContactMillis()))),
-        nowNanos - nanos(update.lastContactMillis()),
-        expiry(update.expiresInMillis(), nowNanos));
+    var copy =
+        new ViewCopy<>(
+            view,
+            continues ? Objects.requireNonNull(base).rowBytesOf(view) : bytesOf(view.rows()),
+            update.stateIndex(),
+            new ReplicaStatus.Contact(
+                update.knownLeader(), Duration.ofNanos(nanos(update.lastContactMillis()))),
+            nowNanos - nanos(update.lastContactMillis()),
+            expiry(update.expiresInMillis(), nowNanos));
+    // A server that has had no leader since its start reports a far greater age than the view has.
+    return continues ? copy.currentAt(Objects.requireNonNull(base).currentNanos) : copy;
   }
 
   /// @param savedNanos when it was saved

@@ -76,17 +76,6 @@ public final class ViewRpcHandler {
     leaderCheck.startAfter(PeriodicTask.UNTIL_WOKEN);
   }
 
-  /// Makes the server count as unreachable until [#addTo] is called. An agent takes `unknown
-  /// method` for an earlier release, and would leave its last known views unused while the servers
-  /// start.
-  public static void addPlaceholderTo(RpcMethods methods) {
-    methods.on(
-        CHANGES.name(),
-        _ ->
-            CompletableFuture.failedFuture(
-                new RpcException(Reason.UNREACHABLE, "this server is starting")));
-  }
-
   public void addTo(RpcMethods methods) {
     methods.on(CHANGES.name(), this::answer);
   }
@@ -112,7 +101,8 @@ public final class ViewRpcHandler {
 
   private CompletableFuture<Bytes> answer(Bytes request) {
     ViewQuery query = CHANGES.decodeRequest(request);
-    if (query.needsLeader() && isLeaderless()) {
+    boolean isBehind = query.stateIndex() > server.replica().index();
+    if ((query.needsLeader() || isBehind) && isLeaderless()) {
       throw noLeader();
     }
     Subject<?> subject = ViewEncoding.subject(query.subject());

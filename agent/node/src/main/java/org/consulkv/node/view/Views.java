@@ -57,7 +57,8 @@ public final class Views implements AutoCloseable {
 
   private record Key(Subject<?> subject, Bytes tokenHash) {}
 
-  /// Corrects last known views by what this agent knows better.
+  /// Corrects last known views, and those of servers without a leader, by what this agent knows
+  /// better.
   public interface Overlay {
     Overlay NONE =
         new Overlay() {
@@ -69,6 +70,9 @@ public final class Views implements AutoCloseable {
 
     /// Called for each answer, on any thread. Returns the same object as long as nothing changes.
     <E> View<E> apply(View<E> view);
+
+    /// Reports that a caller gets a last known view.
+    default void served() {}
   }
 
   public Views(ViewContext context, Supplier<LastKnownPolicy> policy) {
@@ -261,10 +265,14 @@ public final class Views implements AutoCloseable {
             var strict = new Demand(Level.LINEARIZABLE, age, demand.follows(), demand.patience());
             return updated(subscription, strict, wasKnown);
           }
-
+          // Without a leader, the results of this agent's checks do not reach the catalog.
+          boolean isFrozen = !byLeader && age.compareTo(ViewRpcHandler.MAX_LEADERLESS) > 0;
           return CompletableFuture.completedFuture(
               new ViewAnswer<>(
-                  copy.view(), byLeader ? Source.LEADER : Source.SERVER, copy.contact(), wasKnown));
+                  isFrozen ? overlay.apply(copy.view()) : copy.view(),
+                  byLeader ? Source.LEADER : Source.SERVER,
+                  copy.contact(),
+                  wasKnown));
         });
   }
 
@@ -297,6 +305,7 @@ public final class Views implements AutoCloseable {
           ErrorKind.FORBIDDEN,
           Denial.PHRASE + ": acl.down_policy forbids this cached response while no server answers");
     }
+    overlay.served();
     var contact = new ReplicaStatus.Contact(false, copy.age(nowNanos));
     return Optional.of(
         new ViewAnswer<>(overlay.apply(copy.view()), Source.LAST_KNOWN, contact, true));

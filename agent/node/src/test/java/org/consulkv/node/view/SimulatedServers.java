@@ -181,10 +181,20 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
     }
 
     void loseLeader() {
+      loseLeader(Duration.ZERO);
+    }
+
+    void loseLeader(Duration lastContact) {
       if (aging == null) {
         replica.failWith(LogException.Reason.NO_LEADER);
-        age(Duration.ZERO);
+        age(lastContact);
       }
+    }
+
+    /// Lets reads wait for a leader, as a real server does, instead of failing them.
+    void holdBarriers() {
+      replica.failWith(null);
+      replica.beforeBarrier(CompletableFuture::new);
     }
 
     private void age(Duration lastContact) {

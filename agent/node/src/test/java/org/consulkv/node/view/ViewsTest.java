@@ -214,6 +214,67 @@ class ViewsTest {
   }
 
   @Test
+  void forwardsADefaultQueryAtOnceInsteadOfWaitingTwiceForALeader() {
+    var _ = ask(Level.FOLLOWED);
+    servers.members.forEach(SimulatedServers.Member::loseLeader);
+    pass(10);
+    servers.members.forEach(SimulatedServers.Member::holdBarriers);
+
+    RecordedRead<?> read = watch(reads(), Level.LINEARIZABLE, 1);
+    servers.time.advance(Duration.ofMillis(100));
+
+    assertThat(read.isForwarded).isTrue();
+  }
+
+  @Test
+  void correctsTheViewOfAServerThatHasLostItsLeader() {
+    views.correctLastKnownBy(
+        new Views.Overlay() {
+          @Override
+          public <E> View<E> apply(View<E> view) {
+            return View.of(view.subject(), view.head(), view.rows().subList(1, 100));
+          }
+        });
+    assertThat(ask(Level.STALE).join().value().rows()).hasSize(100);
+
+    servers.members.forEach(SimulatedServers.Member::loseLeader);
+    pass(10);
+
+    assertThat(ask(Level.STALE).join().value().rows()).hasSize(99);
+    assertThat(ask(Level.FOLLOWED).join().value().rows()).hasSize(99);
+  }
+
+  @Test
+  void keepsTheAgeOfAViewThatARestartedServerConfirmsWithoutALeader() {
+    var _ = ask(Level.FOLLOWED);
+    servers.members.forEach(member -> member.loseLeader(Duration.ofDays(365)));
+    pass(10);
+    assertThat(ask(Level.STALE).join().source()).isEqualTo(Source.SERVER);
+
+    outage();
+
+    assertThat(ask(Level.STALE).join().contact().last()).isLessThan(Duration.ofMinutes(1));
+  }
+
+  @Test
+  void doesNotWaitForAServerThatIsBehindTheViewAndHasNoLeader() {
+    servers.members.getFirst().loseLeader();
+    servers.commit(Writes.instance("new", "web", "web", Check.PASSING));
+    pass(10);
+    var _ = ask(Level.FOLLOWED);
+    pass(10);
+    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+    pass(10);
+    servers.members.getFirst().holdBarriers();
+
+    var answer = ask(WEB, TOKEN, new Demand(Level.STALE, QueryOptions.ANY_AGE, true, HOUR));
+    pass(1);
+
+    assertThat(answer.resultNow().source()).isEqualTo(Source.LAST_KNOWN);
+    assertThat(answer.resultNow().value().rows()).hasSize(101);
+  }
+
+  @Test
   void givesTheLastKnownViewWithItsAgeWithinAllLimits() {
     var _ = ask(Level.FOLLOWED);
     pass(100);
