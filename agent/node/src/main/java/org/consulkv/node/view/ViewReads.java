@@ -350,6 +350,8 @@ public final class ViewReads {
         if (subscription != null
             && (!views.isLive(subscription.state()) || result.index() < found.value().index())) {
           repeat(); // finds out how old the view is, and whether the reader accepts that
+        } else if (subscription != null && !blocks && Subscription.isEmpty(subscription.state())) {
+          repeat(); // the wait is over, and the index of what is missing grows without a signal
         } else if (end()) {
           receiver.answer(subscription == null ? found.with(result) : live(result));
         }

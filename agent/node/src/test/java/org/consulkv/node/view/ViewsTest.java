@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.consulkv.server.engine.view.CurrentView;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.server.keyvalue.kv.KeySubject;
+import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
@@ -28,6 +30,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvEntry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -110,6 +113,28 @@ class ViewsTest {
     assertThat(watchers)
         .allMatch(read -> read.answer != null && read.answer.value().index() > index);
     assertThat(servers.answeredBytes - whole).isLessThan(whole / 30);
+  }
+
+  @Test
+  void endsTheWaitForAMissingKeyWithTheIndexOfTheLastWrite() {
+    servers.commit(Writes.put("a", ""));
+    long index = servers.states.getLast().index();
+    var read = new RecordedRead<Optional<KvEntry>>(servers.executor, _ -> {});
+    QueryOptions options = QueryOptions.DEFAULT.blocking(index, Duration.ofSeconds(5));
+    reads()
+        .read(
+            new KvReads.Get(Key.of("missing")),
+            TOKEN,
+            demand(Level.LINEARIZABLE),
+            options,
+            ResultEncoder.none(),
+            read);
+    pass(1);
+
+    servers.commit(Writes.put("b", ""));
+    pass(5);
+
+    assertThat(Objects.requireNonNull(read.answer).value().index()).isEqualTo(index + 1);
   }
 
   @Test

@@ -71,9 +71,8 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   public void answer(ViewAnswer<Indexed<ReadResult<T>>> answer) {
     ReadResult<T> found = answer.value().value();
     ReadOptions reported =
-        options.isCached()
-            ? options.with(
-                answer.wasKnown() ? ReadOptions.CacheStatus.HIT : ReadOptions.CacheStatus.MISS)
+        options.isCached() && !answer.wasKnown()
+            ? options.with(ReadOptions.CacheStatus.MISS)
             : options;
     Freshness freshness =
         switch (answer.source()) {

@@ -54,7 +54,7 @@ public enum HeapShare {
   RESPONSES(Scope.AGENT, 64, 64, 64),
 
   /// The queries of requests with `?cached`.
-  CACHED_READS(Scope.AGENT, 512, 0, 16),
+  CACHED_READS(Scope.AGENT, 512, 1024, 16),
 
   /// The names of the keys that were sent to streams of passing keys; on a client agent, those of
   /// the instances that were sent to streams of services.
