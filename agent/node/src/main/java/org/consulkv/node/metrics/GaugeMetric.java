@@ -21,7 +21,8 @@ public enum GaugeMetric implements Metric {
       "autopilot.replicas_differing",
       "servers",
       "Servers whose checksum of the data differs from this one's. Not in Consul."),
-  CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Responses in the agent's cache."),
+  CACHE_ENTRIES_COUNT(
+      "cache.entries_count", "responses", "Responses in the agent's cache, and its views."),
   LAST_KNOWN_ENTRIES(
       "last_known.entries",
       "answers",

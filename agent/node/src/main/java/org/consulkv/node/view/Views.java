@@ -217,6 +217,9 @@ public final class Views implements AutoCloseable {
       if (last.isPresent()) {
         return CompletableFuture.completedFuture(last.get());
       }
+      if (demand.level() == Level.LINEARIZABLE) { // its forwarded request tries the servers
+        return CompletableFuture.failedFuture(NoViewException.outage("no server is in reach"));
+      }
     }
     if (subscription.isRefused()) {
       return CompletableFuture.failedFuture(NoViewException.refused("a server has refused it"));

@@ -322,6 +322,16 @@ class ViewsTest {
   }
 
   @Test
+  void forwardsDefaultReadersAtOnceWhileNoServerIsInReach() {
+    var _ = ask(Level.FOLLOWED);
+    outage();
+    long calls = servers.calls;
+
+    assertThat(views.get(WEB, TOKEN, demand(Level.LINEARIZABLE))).isCompletedExceptionally();
+    assertThat(servers.calls).isEqualTo(calls);
+  }
+
+  @Test
   void deniesTheLastKnownViewByTheDownPolicy() {
     views = agent(1 << 24, new LastKnownPolicy(HOUR, Duration.ofSeconds(30)));
     var _ = ask(Level.FOLLOWED);
