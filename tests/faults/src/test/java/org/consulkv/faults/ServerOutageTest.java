@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -157,7 +158,10 @@ class ServerOutageTest {
             .formatted(agent.settings().host().address()));
     put(agent, "/v1/agent/service/register", "{\"Name\":\"old\"}");
     String query = "{\"Name\":\"any-web\",\"Service\":{\"Service\":\"web\"}}";
-    assertThat(agent.client().post("/v1/query", query).reply().status()).isEqualTo(200);
+    Await.until(() -> {
+      Answer _ = agent.client().post("/v1/query", query);
+      return agent.client().get("/v1/query").reply().body().contains("any-web");
+    });
   }
 
   /// The long form waits for the promised minute, and the short one only for the next file.
@@ -336,9 +340,16 @@ class ServerOutageTest {
     return backend.getAddress().getPort();
   }
 
+  /// Repeats the request, because a server that has just started may lose its answer.
   private static void put(Node agent, String path, String body) {
-    Answer.Reply reply = agent.client().put(path, body).reply();
-    assertThat(reply.status()).as("%s: %s", path, reply.body()).isEqualTo(200);
+    var last = new AtomicReference<Answer>();
+    Await.until(
+        LIMIT,
+        () -> {
+          last.set(agent.client().put(path, body));
+          return last.get() instanceof Answer.Reply reply && reply.status() == 200;
+        },
+        () -> path + " succeeds: " + last.get());
   }
 
   private static void pause(Duration time) {
