@@ -186,6 +186,11 @@ class RpcPermissionsTest {
               String::isEmpty);
       case "dns" -> new Call(both, RpcPermissionsTest::question, ADDRESS);
       case "dns.watch" -> new Call(both, secret -> message(1, question(secret)), ADDRESS);
+      case "view.changes" ->
+          new Call(
+              both,
+              secret -> message(1, message(1, 1, 2, "web"), 2, secret, 8, 1 << 20),
+              "10.0.0.9");
       case "query.execute" -> new Call(both, this::query, "10.0.0.9");
       case "auto-encrypt.sign" ->
           new Call(

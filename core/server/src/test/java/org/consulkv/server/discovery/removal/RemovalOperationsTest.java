@@ -35,6 +35,7 @@ class RemovalOperationsTest {
         removals.stop();
       }
     });
+    node.time.advance(removals.grace().period());
   }
 
   /// Registers instances on nodes of their own, each with these critical checks.
@@ -102,7 +103,8 @@ class RemovalOperationsTest {
   void holdsSmallServicesThatFailTogether() {
     List.of("a", "b", "c").forEach(service -> instances(service, 1, "check"));
     assertThat(held(Caller.SYSTEM, "a")).containsExactly("a");
-    assertThat(shown(Caller.SYSTEM)).containsExactly(new Group(RemovalBrake.ALL, 3, 3));
+    // The fourth instance is the server itself.
+    assertThat(shown(Caller.SYSTEM)).containsExactly(new Group(RemovalBrake.ALL, 3, 4));
   }
 
   @Test
