@@ -41,11 +41,18 @@ class UdpPacketsTest {
           address,
           codec,
           (_, _) -> {
-            if (read.incrementAndGet() == 1 && allSent.join()) {
+            if (read.incrementAndGet() == 1) {
               loop.execute(() -> readBeforeTask.complete(read.get()));
             }
           });
 
+      // The loop is busy while the packets arrive.
+      var isBusy = new CompletableFuture<Boolean>();
+      loop.execute(() -> {
+        isBusy.complete(true);
+        allSent.join();
+      });
+      isBusy.join();
       for (int i = 0; i < WAITING; i++) {
         sender.send(ByteBuffer.wrap(packet.shared()), address);
       }
