@@ -99,6 +99,7 @@ final class TestAgent implements AutoCloseable {
     http = HttpServer.start(agent);
     ConsulAgents.serve(agent);
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
+    agent.rpc().setStarting(false);
     agent.onReload(http::prepare);
     agent.onReload(watches::prepare);
     watches.prepare(config).run();

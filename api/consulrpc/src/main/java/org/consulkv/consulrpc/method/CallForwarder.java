@@ -8,6 +8,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
+import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.takeover.ConsulCalls;
 import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.node.takeover.ConsulCalls.ConsulReply;
@@ -97,7 +98,8 @@ final class CallForwarder implements Forward {
       return failure;
     }
     if (!datacenter.equals(methods.datacenter)) {
-      return error.kind() == ErrorKind.REFUSED && error.getCause() == null
+      return error.kind() == ErrorKind.REFUSED
+              && (error.getCause() == null || RpcErrors.isUnknownMethod(error))
           ? ApiException.refused(
               "No path to datacenter: no server of " + datacenter + " answers; " + RELEASE)
           : error;
