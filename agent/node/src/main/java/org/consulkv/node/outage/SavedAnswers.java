@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 final class SavedAnswers {
   private static final Logger LOG = LoggerFactory.getLogger("agent.last_known");
 
-  /// A clock that is further behind the file cannot tell the age of answers or the expiry of
-  /// tokens.
+  /// The file is ignored if the clock is further behind its time of writing, because the age of
+  /// answers and the expiry of tokens would be unknown.
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
   /// A view that does not change must not grow old in the file while servers confirm it.

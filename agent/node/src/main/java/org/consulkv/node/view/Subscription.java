@@ -42,7 +42,7 @@ final class Subscription<E> {
   private static final Duration WAIT = Duration.ofMinutes(4);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-  /// A view that nobody reads for this long is no longer followed, but stays in memory.
+  /// The subscription ends after this long without a read. The view stays in memory.
   private static final Duration IDLE = Duration.ofMinutes(20);
 
   /// The index of an empty view grows with unrelated writes, which must not keep the loop busy.
@@ -183,7 +183,7 @@ final class Subscription<E> {
     return context.clock().nanos();
   }
 
-  /// Follows the view from the next answer on, until nobody has read it for a while.
+  /// Follows the view from the next answer on, until it has been unread for [#IDLE].
   void keepFollowing() {
     followedUntilNanos = now() + IDLE.toNanos();
   }
@@ -238,7 +238,7 @@ final class Subscription<E> {
       before = state;
       rest = isFollowed() ? Rest.NONE : Rest.IDLE;
       if (rest == Rest.IDLE) {
-        lose(); // nobody waits for the signal
+        lose(); // an idle view has no waiters to signal
         return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
       }
     }

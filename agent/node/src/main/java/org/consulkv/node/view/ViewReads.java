@@ -74,7 +74,8 @@ public final class ViewReads {
   /// @param memory counts long reads that wait
   public ViewReads(Views views, Executor workers, Account memory) {
     this.views = views;
-    // Views change independently, so no index tells the engine that a result is still current.
+    // The engine reuses a result while the index of the snapshot is the same. Views change
+    // independently of each other, so each snapshot gets a new index.
     blocking =
         new BlockingQueries(
             () -> Snapshot.withoutTables(evaluations.incrementAndGet()),

@@ -144,7 +144,7 @@ public final class Views implements AutoCloseable {
         index -> closeAllOf(key.tokenHash, index));
   }
 
-  /// Ends the views of a deleted token, also those that nobody follows. A view from a later state
+  /// Ends the views of a deleted token, also those without a subscription. A view from a later state
   /// stays, because the token may be newer than the server's state.
   private void closeAllOf(Bytes tokenHash, long unknownAtIndex) {
     subscriptions.forEach((key, subscription) -> {
@@ -224,7 +224,7 @@ public final class Views implements AutoCloseable {
     if (subscription.isRefused()) {
       return CompletableFuture.failedFuture(NoViewException.refused("a server has refused it"));
     }
-    return within(demand.patience(), updated(subscription, demand, wasKnown))
+    return within(demand.timeout(), updated(subscription, demand, wasKnown))
         .exceptionally(failure -> {
           if (AsyncErrors.cause(failure) instanceof NoViewException missing && missing.isOutage()) {
             return lastKnown(subscription, demand).orElseThrow(() -> missing);
@@ -265,7 +265,7 @@ public final class Views implements AutoCloseable {
           }
           Duration age = copy.contact().last();
           if (!byLeader && age.compareTo(demand.maxStale()) > 0) {
-            var strict = new Demand(Level.LINEARIZABLE, age, demand.follows(), demand.patience());
+            var strict = new Demand(Level.LINEARIZABLE, age, demand.follows(), demand.timeout());
             return updated(subscription, strict, wasKnown);
           }
           // Without a leader, the results of this agent's checks do not reach the catalog.
@@ -279,13 +279,13 @@ public final class Views implements AutoCloseable {
         });
   }
 
-  private <T> CompletableFuture<T> within(Duration patience, CompletableFuture<T> answer) {
+  private <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> answer) {
     if (!answer.isDone()) {
       Timers.Scheduled timeout =
           context
               .timers()
               .after(
-                  patience,
+                  limit,
                   () -> answer.completeExceptionally(NoViewException.outage("no answer in time")));
       AsyncErrors.whenDone(answer, (_, _) -> timeout.cancel());
     }

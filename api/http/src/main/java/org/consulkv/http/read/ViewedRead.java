@@ -24,7 +24,7 @@ import org.consulkv.state.Indexed;
 /// Threading: its connection's event loop.
 final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingResponse {
   /// Longer than a server pauses between two answers about a large service.
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ReadHandler reading;
   private final ApiRequest request;
@@ -53,7 +53,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
                 ? Demand.Level.STALE
                 : Demand.Level.LINEARIZABLE;
     var demand =
-        new Demand(level, query.maxStale(), options.blocks() || options.isCached(), PATIENCE);
+        new Demand(level, query.maxStale(), options.blocks() || options.isCached(), TIMEOUT);
     views.read(read, request.effectiveToken(), demand, query, encoder, this);
   }
 
