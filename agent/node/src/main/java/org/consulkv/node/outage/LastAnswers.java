@@ -91,7 +91,7 @@ public final class LastAnswers {
     var result = new CompletableFuture<Result>();
     if (last(id, read).isEmpty()) {
       CompletableFuture<Bytes> call = send(id, read, true, result);
-      var _ = result.whenComplete((_, _) -> call.cancel(false));
+      AsyncErrors.whenDone(result, (_, _) -> call.cancel(false));
       return result;
     }
     Destination destination =
@@ -111,7 +111,7 @@ public final class LastAnswers {
               answerWithLast(id, read, result);
             });
     // The call outlives the result: its answer is kept, and its failure selects another server.
-    var _ = send(id, read, false, result).whenComplete((_, _) -> overdue.cancel());
+    AsyncErrors.whenDone(send(id, read, false, result), (_, _) -> overdue.cancel());
     return result;
   }
 
