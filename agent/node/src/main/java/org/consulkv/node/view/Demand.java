@@ -6,8 +6,8 @@ import java.time.Duration;
 ///
 /// @param maxStale for a stale reader: beyond this age, it needs the leader's confirmation
 /// @param follows whether the reader is likely to return, so that the agent subscribes
-/// @param timeout how long to wait for a server. After that, the reader gets the last known view
-///   if it accepts one
+/// @param timeout how long to wait for a server. After that, the reader gets the last known view if
+///   it accepts one
 public record Demand(Level level, Duration maxStale, boolean follows, Duration timeout) {
   public enum Level {
     /// Has every write that was acknowledged before the reader arrived. Never the last known view.

@@ -144,8 +144,8 @@ public final class Views implements AutoCloseable {
         index -> closeAllOf(key.tokenHash, index));
   }
 
-  /// Ends the views of a deleted token, also those without a subscription. A view from a later state
-  /// stays, because the token may be newer than the server's state.
+  /// Ends the views of a deleted token, also those without a subscription. A view from a later
+  /// state stays, because the token may be newer than the server's state.
   private void closeAllOf(Bytes tokenHash, long unknownAtIndex) {
     subscriptions.forEach((key, subscription) -> {
       ViewCopy<?> copy = key.tokenHash.equals(tokenHash) ? subscription.state().copy() : null;
