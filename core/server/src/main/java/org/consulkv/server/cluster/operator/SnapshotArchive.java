@@ -12,9 +12,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.DirectInput;
 import org.consulkv.base.tar.Tar;
@@ -77,7 +75,7 @@ public final class SnapshotArchive {
     MessageDigest metaSum = Sha256.newDigest();
     metaSum.update(metaJson);
     String sums = hex(metaSum) + "  " + META + "\n" + stateSum + "  " + STATE + "\n";
-    var gzip = new FastGzip(out);
+    var gzip = new AdaptiveGzip(out);
     writeFile(gzip, META, metaJson);
     Tar.writeHeader(gzip, STATE, meta.size(), at.getEpochSecond());
     image.writeTo(gzip);
@@ -96,14 +94,6 @@ public final class SnapshotArchive {
 
   static String hex(MessageDigest digest) {
     return HexFormat.of().formatHex(digest.digest());
-  }
-
-  /// The default level takes several times as long, for an archive that is slightly smaller.
-  private static final class FastGzip extends GZIPOutputStream {
-    FastGzip(OutputStream out) throws IOException {
-      super(out, 1 << 16);
-      def.setLevel(Deflater.BEST_SPEED);
-    }
   }
 
   private static final class Counter extends OutputStream {
