@@ -139,7 +139,7 @@ public final class StateImage {
       if (table != current) {
         start(table, 0);
       }
-      blocks.field(ROW, table.codec().encode(row));
+      blocks.field(ROW, table.codec(), row);
     }
 
     public void finish() throws IOException {
@@ -165,15 +165,59 @@ public final class StateImage {
   /// @throws IOException if it is damaged, incomplete, or of a version that this release does not
   ///   know
   public static StateImage read(Schema schema, InputStream source) throws IOException {
-    StateImage image = new StateImage();
-    Snapshot empty = Snapshot.empty(schema);
-    schema.tables().forEach(each -> image.tables.add(new TableEdit<>(each, empty)));
-    image.tables.forEach(TableEdit::clear); // then they do not list their changes
-    BlockInput blocks = new BlockInput(source);
-    var texts = new TextPool();
-    Table<?> table = null;
-    boolean first = true;
-    while (blocks.next()) {
+    return new Reader(schema, source).finish();
+  }
+
+  /// Reads a file whose bytes may arrive in parts. It cannot be used after an exception.
+  ///
+  /// Threading: confined to one thread.
+  public static final class Reader {
+    private final StateImage image = new StateImage();
+    private final TextPool texts = new TextPool();
+    private final Schema schema;
+    private final BlockInput blocks;
+    private @Nullable Table<?> table;
+    private boolean started;
+    private boolean ended;
+
+    public Reader(Schema schema, InputStream source) throws IOException {
+      this.schema = schema;
+      Snapshot empty = Snapshot.empty(schema);
+      schema.tables().forEach(each -> image.tables.add(new TableEdit<>(each, empty)));
+      image.tables.forEach(TableEdit::clear); // then they do not list their changes
+      blocks = new BlockInput(source);
+    }
+
+    /// Reads the rows of all blocks that have arrived completely.
+    public void readAvailable() throws IOException {
+      while (!ended && blocks.isNextAvailable()) {
+        readField();
+      }
+    }
+
+    /// Approximate memory of the rows that were read.
+    public long bytes() {
+      return image.bytes;
+    }
+
+    /// Reads the rest of the file.
+    ///
+    /// @throws IOException like [StateImage#read]
+    public StateImage finish() throws IOException {
+      while (!ended) {
+        readField();
+      }
+      if (!started) {
+        throw new IOException("the snapshot is empty");
+      }
+      return image;
+    }
+
+    private void readField() throws IOException {
+      ended = !blocks.next();
+      if (ended) {
+        return;
+      }
       switch (blocks.number()) {
         case HEADER -> image.readHeader(blocks.field());
         case TABLE -> table = image.readTable(schema, blocks.field());
@@ -184,15 +228,11 @@ public final class StateImage {
         }
         default -> {}
       }
-      if (first && blocks.number() != HEADER) {
+      if (!started && blocks.number() != HEADER) {
         throw new IOException("the snapshot does not begin with a header");
       }
-      first = false;
+      started = true;
     }
-    if (first) {
-      throw new IOException("the snapshot is empty");
-    }
-    return image;
   }
 
   private void readHeader(byte[] encoded) throws IOException {

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the stream that [BlockOutput] writes. Skips fields that are not messages.
 ///
@@ -16,6 +17,8 @@ public final class BlockInput {
   /// A longer block is treated as damage: a block has at most 64 KiB and one more field.
   private static final int MAX_BLOCK_BYTES = 64 << 20;
 
+  private static final int HEAD_BYTES = 8;
+
   private final InputStream source;
   private final long limitBytes;
   private CodedInputStream fields = CodedInputStream.newInstance(new byte[0]);
@@ -23,6 +26,9 @@ public final class BlockInput {
 
   /// Starts with the current block. It is used again for each block that fits.
   private byte[] buffer = {};
+
+  /// The length and checksum of the next block, if they were read ahead.
+  private @Nullable ByteBuffer nextHead;
 
   private int fieldStart;
   private int fieldLength;
@@ -65,6 +71,17 @@ public final class BlockInput {
     }
   }
 
+  /// Whether the source has made the next field or the end marker [InputStream#available].
+  public boolean isNextAvailable() throws IOException {
+    if (!fields.isAtEnd()) {
+      return true;
+    }
+    if (nextHead == null && source.available() >= HEAD_BYTES) {
+      nextHead = ByteBuffer.wrap(read(HEAD_BYTES));
+    }
+    return nextHead != null && source.available() >= nextHead.getInt(0);
+  }
+
   /// The number of the current field.
   public int number() {
     return number;
@@ -87,7 +104,8 @@ public final class BlockInput {
 
   /// Reads the next block into the buffer, and returns its length.
   private int readBlock() throws IOException {
-    ByteBuffer head = ByteBuffer.wrap(read(8));
+    ByteBuffer head = nextHead == null ? ByteBuffer.wrap(read(HEAD_BYTES)) : nextHead;
+    nextHead = null;
     int length = head.getInt();
     int expected = head.getInt();
     if (length < 0 || length > MAX_BLOCK_BYTES) {

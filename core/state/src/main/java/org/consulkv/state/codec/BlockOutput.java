@@ -1,11 +1,10 @@
 package org.consulkv.state.codec;
 
-import com.google.protobuf.CodedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.consulkv.base.binary.Bytes;
 
 /// Writes protobuf fields in checksummed blocks, so that damage is detected before any field of the
 /// block is used. A block consists of the length and the CRC-32C of its content (4 bytes each,
@@ -18,8 +17,7 @@ public final class BlockOutput {
   private static final int BLOCK_BYTES = 64 * 1024;
 
   private final OutputStream target;
-  private final ByteArrayOutputStream block = new ByteArrayOutputStream(BLOCK_BYTES + 1024);
-  private final CodedOutputStream fields = CodedOutputStream.newInstance(block);
+  private final MessageWriter block = new MessageWriter();
 
   public BlockOutput(OutputStream target) throws IOException {
     this.target = target;
@@ -28,16 +26,27 @@ public final class BlockOutput {
 
   /// Adds a message.
   public void field(int number, byte[] message) throws IOException {
-    fields.writeByteArray(number, message);
-    fields.flush();
-    if (block.size() >= BLOCK_BYTES) {
+    block.bytes(number, Bytes.owning(message));
+    writeBlockIfFull();
+  }
+
+  /// Adds a message, which is encoded directly into the block.
+  public <T> void field(int number, MessageCodec<T> codec, T message) throws IOException {
+    int start = block.begin(number);
+    codec.write(message, block);
+    block.end(start);
+    writeBlockIfFull();
+  }
+
+  private void writeBlockIfFull() throws IOException {
+    if (block.length() >= BLOCK_BYTES) {
       writeBlock();
     }
   }
 
   /// Writes the remaining fields and the end marker. Does not close the target.
   public void finish() throws IOException {
-    if (block.size() > 0) {
+    if (block.length() > 0) {
       writeBlock();
     }
     writeBlock();
@@ -45,12 +54,11 @@ public final class BlockOutput {
   }
 
   private void writeBlock() throws IOException {
-    byte[] content = block.toByteArray();
-    block.reset();
+
     CRC32C checksum = new CRC32C();
-    checksum.update(content);
+    block.update(checksum);
     target.write(
-        ByteBuffer.allocate(8).putInt(content.length).putInt((int) checksum.getValue()).array());
-    target.write(content);
+        ByteBuffer.allocate(8).putInt(block.length()).putInt((int) checksum.getValue()).array());
+    block.drainTo(target);
   }
 }

@@ -5,6 +5,8 @@ import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.zip.Checksum;
 import org.consulkv.base.binary.Bytes;
@@ -87,6 +89,16 @@ public final class MessageWriter {
 
   public byte[] toByteArray() {
     return Arrays.copyOf(buffer, length);
+  }
+
+  int length() {
+    return length;
+  }
+
+  /// Writes the message, and starts an empty one in the same array.
+  void drainTo(OutputStream out) throws IOException {
+    out.write(buffer, 0, length);
+    length = 0;
   }
 
   /// Adds the message to a checksum.

@@ -1,10 +1,7 @@
 package org.consulkv.state.restore;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
@@ -23,18 +20,26 @@ public final class RestoreApply {
   private static final Outcome NOT_STARTED =
       new Outcome.Failed("the restore was not started, or another one has replaced it");
 
+  /// A decoder that is behind catches up by so many parts with each new one.
+  private static final int MAX_DECODED_PARTS = 16;
+
   private RestoreApply() {}
 
-  public static Outcome apply(Transaction txn, RestoreCommand command) {
+  public static Outcome apply(Transaction txn, UploadDecoder decoder, RestoreCommand command) {
     return switch (command) {
       case Begin begin -> {
         removeUploads(txn);
+        decoder.clear();
         yield stage(txn, begin.upload(), -1, Bytes.EMPTY);
       }
       case Chunk chunk when part(txn, chunk.upload(), -1).isEmpty() -> NOT_STARTED;
-      case Chunk chunk -> stage(txn, chunk.upload(), chunk.sequence(), chunk.data());
+      case Chunk chunk -> {
+        Outcome staged = stage(txn, chunk.upload(), chunk.sequence(), chunk.data());
+        decode(txn, decoder, chunk);
+        yield staged;
+      }
       case Commit commit when part(txn, commit.upload(), -1).isEmpty() -> NOT_STARTED;
-      case Commit commit -> replace(txn, commit);
+      case Commit commit -> replace(txn, decoder, commit);
     };
   }
 
@@ -47,24 +52,38 @@ public final class RestoreApply {
     return new RestoreOutcome.Staged();
   }
 
-  private static Outcome replace(Transaction txn, Commit commit) {
+  /// Parts may arrive twice or out of order, and the first ones may come from a log snapshot.
+  private static void decode(Transaction txn, UploadDecoder decoder, Chunk chunk) {
+    if (chunk.sequence() < decoder.nextSequence()) {
+      decoder.clear();
+    }
+    for (int i = 0; i < MAX_DECODED_PARTS; i++) {
+      Optional<Part> next = part(txn, chunk.upload(), decoder.nextSequence());
+      if (next.isEmpty()) {
+        return;
+      }
+      decoder.add(txn.schema(), next.get().data(), txn.index());
+    }
+  }
+
+  private static Outcome replace(Transaction txn, UploadDecoder decoder, Commit commit) {
     Copy copy = commit.copy();
     Optional<Outcome> refusal = copy == null ? Optional.empty() : refusal(txn, copy);
     if (refusal.isPresent()) {
       removeUploads(txn);
+      decoder.clear();
       return refusal.get();
     }
-    List<InputStream> parts = new ArrayList<>();
+    List<Bytes> parts = new ArrayList<>();
     for (long sequence = 0; sequence < commit.chunks(); sequence++) {
       Optional<Part> part = part(txn, commit.upload(), sequence);
       if (part.isEmpty()) {
         return new Outcome.Failed("part " + sequence + " of the snapshot is missing");
       }
-      parts.add(new java.io.ByteArrayInputStream(part.get().data().shared()));
+      parts.add(part.get().data());
     }
     try {
-      StateImage image =
-          StateImage.read(txn.schema(), new SequenceInputStream(Collections.enumeration(parts)));
+      StateImage image = decoder.finish(txn.schema(), parts);
       boolean replacesCopy = CopyGuard.hasCopy(txn);
       txn.restore(image);
       if (copy != null || replacesCopy) {

@@ -33,6 +33,7 @@ import org.consulkv.state.query.QueryApply;
 import org.consulkv.state.query.QueryCommand;
 import org.consulkv.state.restore.RestoreApply;
 import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.state.restore.UploadDecoder;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.txn.TxnApply;
 import org.consulkv.state.txn.TxnCommand;
@@ -41,7 +42,7 @@ import org.consulkv.state.txn.TxnCommand;
 final class CommandDispatcher {
   private CommandDispatcher() {}
 
-  static Outcome apply(Transaction txn, HistoryUsage usage, Command command) {
+  static Outcome apply(Transaction txn, HistoryUsage usage, UploadDecoder upload, Command command) {
     return switch (command) {
       case KvCommand kv -> KvApply.apply(txn, kv);
       case ExtendedKvCommand kv -> KvApply.apply(txn, kv);
@@ -53,7 +54,7 @@ final class CommandDispatcher {
       case CoordinateCommand coordinate -> CoordinateApply.apply(txn, coordinate);
       case QueryCommand query -> QueryApply.apply(txn, query);
       case TxnCommand several -> TxnApply.apply(txn, several);
-      case RestoreCommand restore -> RestoreApply.apply(txn, restore);
+      case RestoreCommand restore -> RestoreApply.apply(txn, upload, restore);
       case AutopilotCommand autopilot -> AutopilotApply.apply(txn, autopilot);
       case ConfigCommand config -> ConfigApply.apply(txn, config);
       case AclCommand acl -> AclApply.apply(txn, acl);
@@ -61,7 +62,7 @@ final class CommandDispatcher {
       case ServiceCaCommand ca -> ServiceCaApply.apply(txn, ca);
       case AuthorizedCommand authorized ->
           authorized.owners().stream().allMatch(owner -> owner.holdsIn(txn))
-              ? apply(txn, usage, authorized.command())
+              ? apply(txn, usage, upload, authorized.command())
               : new Outcome.OwnerChanged();
       case Command.Ignored ignored -> new Outcome.Ignored(ignored.kind());
       default -> throw new Invariant.Broken("no capability applies " + command.getClass());

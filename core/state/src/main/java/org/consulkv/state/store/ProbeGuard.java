@@ -21,6 +21,7 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.ValueTargets;
 import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.state.restore.UploadDecoder;
 
 /// Undoes a command that directs a probe to the value of a key, unless it was authorized for that
 /// and the value is an address. It examines what the command has changed, so it covers every way to
@@ -36,12 +37,12 @@ public final class ProbeGuard {
 
   private ProbeGuard() {}
 
-  static Outcome apply(Transaction txn, HistoryUsage usage, Command command) {
+  static Outcome apply(Transaction txn, HistoryUsage usage, UploadDecoder upload, Command command) {
     if (txn.version() < StateVersion.KEY_PROBES || isExempt(txn, command)) {
-      return CommandDispatcher.apply(txn, usage, command);
+      return CommandDispatcher.apply(txn, usage, upload, command);
     }
     Transaction.Savepoint before = txn.savepoint();
-    Outcome outcome = CommandDispatcher.apply(txn, usage, command);
+    Outcome outcome = CommandDispatcher.apply(txn, usage, upload, command);
     Optional<Outcome> refusal =
         refusal(txn, command instanceof AuthorizedCommand it ? Set.copyOf(it.owners()) : Set.of());
     if (refusal.isPresent()) {

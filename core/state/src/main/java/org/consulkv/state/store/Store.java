@@ -32,6 +32,7 @@ import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreOutcome;
+import org.consulkv.state.restore.UploadDecoder;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
 /// applied command takes the next index, except [Command.RaiseVersion].
@@ -50,6 +51,7 @@ public final class Store implements StateMachine<Outcome> {
   private final ChangeLog changes;
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
+  private final UploadDecoder upload = new UploadDecoder();
   private final CatalogDigests digests = new CatalogDigests();
   private final TextPool texts = new TextPool();
   private final AtomicLong loads = new AtomicLong();
@@ -94,9 +96,9 @@ public final class Store implements StateMachine<Outcome> {
     return database.notifiedIndex();
   }
 
-  /// Approximate memory of all rows.
+  /// Approximate memory of all rows, including those of a snapshot that is being restored.
   public long bytes() {
-    return database.bytes();
+    return database.bytes() + upload.bytes();
   }
 
   /// The number of entries in the key-value table.
@@ -164,6 +166,7 @@ public final class Store implements StateMachine<Outcome> {
       outcomes.add(outcome);
     }
     publish(txn);
+    upload.clearIfAbandoned(txn.index());
     for (Outcome outcome : outcomes) {
       if (outcome instanceof HistoryOutcome.Purged purged) {
         changes.purge(purged.key().encoded(), purged.index());
@@ -188,7 +191,7 @@ public final class Store implements StateMachine<Outcome> {
     if (clock != null) {
       ExpiryApply.advanceClock(txn, clock);
     }
-    Outcome outcome = ProbeGuard.apply(txn, historyUsage, command);
+    Outcome outcome = ProbeGuard.apply(txn, historyUsage, upload, command);
     if (outcome instanceof RestoreOutcome.Restored) {
       historyUsage.clear();
     }
@@ -206,6 +209,7 @@ public final class Store implements StateMachine<Outcome> {
 
   @Override
   public void restore(InputStream in) throws IOException {
+    upload.clear();
     StateImage image = StateImage.read(Tables.SCHEMA, in);
     historyUsage.clear();
     publish(database.begin(image));

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.state.TestStore.ALICE;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Indexed;
@@ -130,6 +132,79 @@ class RestoreApplyTest {
     source.apply(new Begin(9));
     upload(source.image(), 2);
     assertThat(driver.store.snapshot().rows(UploadTable.TABLE).toList()).isEmpty();
+  }
+
+  @Test
+  void decodesAndCountsTheRowsBeforeTheLastStep() {
+    List<Chunk> chunks = largeUpload(10_000);
+    driver.apply(new Begin(7));
+    long before = driver.store.bytes();
+
+    chunks.forEach(driver::apply);
+
+    assertThat(driver.store.bytes())
+        .isGreaterThanOrEqualTo(before + source.image().length + source.store.bytes());
+    assertThat(driver.value("b")).contains("before");
+    driver.apply(new Commit(7, chunks.size()));
+    assertThat(driver.store.bytes()).isEqualTo(source.store.bytes());
+  }
+
+  @Test
+  void freesTheDecodedRowsOfAnAbandonedUploadWhichMayStillBeCompleted() {
+    List<Chunk> chunks = largeUpload(10_000);
+    driver.apply(new Begin(7));
+    chunks.forEach(driver::apply);
+    long decoded = driver.store.bytes();
+
+    for (int i = 0; i <= UploadDecoder.MAX_IDLE_COMMANDS; i++) {
+      driver.put("b", "before");
+    }
+
+    assertThat(driver.store.bytes()).isEqualTo(decoded - source.store.bytes());
+    driver.apply(new Commit(7, chunks.size()));
+    assertThat(driver.values()).isEqualTo(source.values());
+  }
+
+  @SeededTest(runs = 100)
+  void hasTheSameResultAsAServerThatHasDecodedNothingBeforeTheLastStep(Gen gen) throws IOException {
+    List<Chunk> chunks = largeUpload(gen.onceIn(4) ? 1000 : 5000 + gen.below(100_000));
+    List<Chunk> sent = new ArrayList<>(chunks);
+    for (int i = gen.below(4); i > 0; i--) {
+      Chunk chosen = sent.remove(gen.below(sent.size()));
+      sent.add(gen.below(sent.size() + 1), chosen);
+      if (gen.onceIn(2)) {
+        Bytes other = chunks.get(gen.below(chunks.size())).data();
+        sent.add(gen.below(sent.size() + 1), new Chunk(7, chosen.sequence(), other));
+      }
+    }
+    driver.apply(new Begin(7));
+    for (Chunk chunk : sent) {
+      driver.apply(chunk);
+      if (gen.onceIn(2 * sent.size())) {
+        driver.restore(driver.image());
+      }
+    }
+    var restarted = new TestStore();
+    restarted.restore(driver.image());
+    var commit = new Commit(7, chunks.size() - (gen.onceIn(5) ? 1 : 0));
+
+    assertThat(driver.apply(commit)).isEqualTo(restarted.apply(commit));
+    assertThat(driver.image()).isEqualTo(restarted.image());
+    assertThat(driver.store.bytes()).isEqualTo(restarted.store.bytes());
+  }
+
+  /// Gives the source several blocks of rows, and returns its parts.
+  private List<Chunk> largeUpload(int partBytes) {
+    for (int i = 0; i < 100; i++) {
+      source.put("large/" + i, "x".repeat(2000));
+    }
+    byte[] image = source.image();
+    List<Chunk> chunks = new ArrayList<>();
+    for (int from = 0; from < image.length; from += partBytes) {
+      byte[] part = Arrays.copyOfRange(image, from, Math.min(image.length, from + partBytes));
+      chunks.add(new Chunk(7, chunks.size(), Bytes.owning(part)));
+    }
+    return chunks;
   }
 
   private Outcome upload(byte[] image, int chunks) {

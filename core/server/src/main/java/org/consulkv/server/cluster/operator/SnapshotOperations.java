@@ -50,6 +50,7 @@ import org.consulkv.state.StateImage;
 import org.consulkv.state.restore.CopyGuard;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.restore.RestoreOutcome;
+import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.store.Store;
 import org.consulkv.state.store.Tables;
 import org.jspecify.annotations.Nullable;
@@ -304,6 +305,7 @@ public final class SnapshotOperations {
     try (UploadedSnapshot received = UploadedSnapshot.receive(archive, spool)) {
       R converted = convert.apply(received);
       requireVersion(received);
+      discardAbandonedUpload();
       requireMemory(received);
       // The client decides how long the upload takes, and its token may be gone by now.
       caller.current().require(Permission.ACL_WRITE);
@@ -334,6 +336,13 @@ public final class SnapshotOperations {
           ErrorKind.REFUSED, "failed to restore the snapshot: " + e.getMessage(), e);
     }
     await(writes.requireStateVersion(version));
+  }
+
+  /// Frees the memory of an upload whose server has stopped. A single row only marks a start.
+  private void discardAbandonedUpload() {
+    if (store.snapshot().rows(UploadTable.TABLE).count() > 1) {
+      await(writes.propose(new RestoreCommand.Begin(randomSource.below(Long.MAX_VALUE))));
+    }
   }
 
   /// Small rows take many times their length in the file.

@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Command;
-import org.consulkv.state.restore.RestoreCommand;
 
 /// Refuses commands for which this server or another voter has no memory. This must happen before
 /// they are written to the log, because every server has to apply what is in the log.
@@ -56,13 +55,9 @@ public final class MemoryGuard {
 
   /// Checks a command before it is proposed.
   ///
-  /// @param length the memory that it adds to the state, in bytes
+  /// @param bytes the memory that it adds to the state
   /// @throws ApiException if a server does not have enough memory
-  public void admit(Command command, long length) {
-    long bytes =
-        command instanceof RestoreCommand.Commit commit
-            ? commit.chunks() * RestoreCommand.CHUNK_BYTES // both copies exist for a moment
-            : length;
+  public void admit(Command command, long bytes) {
     if (own.used() + pendingBytes.get() + bytes < uncheckedBytes) {
       return;
     }

@@ -17,7 +17,6 @@ import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvCommand.DeleteTree;
 import org.consulkv.state.kv.KvCommand.Set;
-import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -45,16 +44,6 @@ class MemoryGuardTest {
     rows = 570L * MIB;
 
     refuses(() -> admit(set(), MIB), "node1");
-  }
-
-  @Test
-  void countsTheWholeSnapshotThatARestoreCommits() {
-    rows = 400L * MIB;
-    admit(set(), MIB);
-
-    refuses(
-        () -> admit(new RestoreCommand.Commit(1, 400 * MIB / RestoreCommand.CHUNK_BYTES), 10),
-        "node1");
   }
 
   @Test
