@@ -268,6 +268,7 @@ public final class JsonReader {
     next++;
     int start = next;
     while (true) {
+      skipPlainText();
       int c = peek();
       if (c == '"') {
         String plain = new String(text, start, next - start, StandardCharsets.UTF_8);
@@ -283,6 +284,17 @@ public final class JsonReader {
       }
       next++;
     }
+  }
+
+  /// Advances within the buffer to the next quote, backslash or control character.
+  private void skipPlainText() {
+    byte[] bytes = text;
+    int end = limit;
+    int at = next;
+    while (at < end && (bytes[at] & 0xff) >= ' ' && bytes[at] != '"' && bytes[at] != '\\') {
+      at++;
+    }
+    next = at;
   }
 
   private String escaped(StringBuilder string) {

@@ -1,6 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.io.ByteArrayOutputStream;
+import java.util.Base64;
 
 /// Decodes Base64. For invalid input, it returns the bytes before the error and the error in Go's
 /// wording.
@@ -15,6 +16,18 @@ final class GoBase64 {
 
   /// Decodes a text and ignores line breaks.
   static GoBase64 decode(byte[] text) {
+    if (text.length % 4 != 0) { // the JDK would accept missing padding
+      return decodeByCharacter(text);
+    }
+    try {
+      return new GoBase64(Base64.getDecoder().decode(text), "");
+    } catch (IllegalArgumentException _) {
+      return decodeByCharacter(text);
+    }
+  }
+
+  /// Is several times slower than the JDK, but skips line breaks and locates an error.
+  private static GoBase64 decodeByCharacter(byte[] text) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(text.length);
     int bits = 0;
     int digits = 0;

@@ -4,6 +4,9 @@ import java.util.HexFormat;
 
 /// Writes text as a string literal in double quotes.
 public final class Quoting {
+  /// The characters that neither style escapes.
+  private static final boolean[] PLAIN = plainAscii();
+
   private Quoting() {}
 
   /// Quotes like Go's `%q`, which Consul's messages use. Control characters are escaped.
@@ -22,8 +25,12 @@ public final class Quoting {
   }
 
   private static String quote(String text, boolean json) {
-    StringBuilder out = new StringBuilder(text.length() + 2).append('"');
-    for (int i = 0; i < text.length(); i++) {
+    int plain = 0;
+    while (plain < text.length() && isPlain(text.charAt(plain))) {
+      plain++;
+    }
+    StringBuilder out = new StringBuilder(text.length() + 2).append('"').append(text, 0, plain);
+    for (int i = plain; i < text.length(); i++) {
       char c = text.charAt(i);
       switch (c) {
         case '"', '\\' -> out.append('\\').append(c);
@@ -42,6 +49,19 @@ public final class Quoting {
       }
     }
     return out.append('"').toString();
+  }
+
+  /// A table, because the comparisons are hard to predict for text such as Base64.
+  private static boolean isPlain(char c) {
+    return c < PLAIN.length && PLAIN[c];
+  }
+
+  private static boolean[] plainAscii() {
+    boolean[] plain = new boolean[0x7f];
+    for (char c = 0; c < plain.length; c++) {
+      plain[c] = c != '"' && c != '\\' && !isEscapedInJson(c);
+    }
+    return plain;
   }
 
   private static boolean isEscapedInJson(char c) {
