@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// truncated up to the snapshot.
 ///
 /// The thresholds grow with the size of the snapshot. Otherwise steady writes would rewrite a large
-/// state every few seconds.
+/// state every few seconds. But replaying a byte of the log takes several times as long as loading
+/// one of a snapshot, so lower thresholds apply while snapshots take little of the time.
 ///
 /// Threading: thread-safe; volatile fields are written on `writer`, except where noted.
 final class SnapshotScheduler<R> {
@@ -46,6 +47,12 @@ final class SnapshotScheduler<R> {
   /// ones.
   private static final long BYTES_PER_THRESHOLD = 16L << 20;
 
+  /// The lower thresholds are those of a snapshot that is so many times smaller.
+  private static final int EARLY_DIVISOR = 4;
+
+  /// They apply after a pause of so many times the duration of the last snapshot.
+  private static final int EARLY_PAUSE_FACTOR = 10;
+
   private static final TermIndex NONE = TermIndex.valueOf(0, -1);
 
   private final Replica<R> replica;
@@ -62,6 +69,11 @@ final class SnapshotScheduler<R> {
   private volatile long commandsInNewest;
   private volatile long bytesInNewest;
   private volatile long newestBytes;
+
+  /// When writing or loading the last snapshot ended, and how long it took.
+  private volatile long endedNanos = System.nanoTime();
+
+  private volatile long tookNanos;
 
   /// Set while a snapshot is being taken and after one failed: only the next interval starts
   /// another. Also written by the thread that schedules checks.
@@ -99,6 +111,25 @@ final class SnapshotScheduler<R> {
     return (long) (threshold * Math.max(1, (double) snapshotBytes / BYTES_PER_THRESHOLD));
   }
 
+  /// The size of a snapshot as it counts for the thresholds.
+  ///
+  /// @param tookNanos the duration of that snapshot
+  /// @param pauseNanos the time since its end
+  static long countedBytes(long snapshotBytes, long tookNanos, long pauseNanos) {
+    return pauseNanos / EARLY_PAUSE_FACTOR >= tookNanos
+        ? snapshotBytes / EARLY_DIVISOR
+        : snapshotBytes;
+  }
+
+  private long countedBytes() {
+    return countedBytes(newestBytes, tookNanos, System.nanoTime() - endedNanos);
+  }
+
+  private void recordDuration(long startNanos) {
+    endedNanos = System.nanoTime();
+    tookNanos = endedNanos - startNanos;
+  }
+
   /// The last entry that the newest snapshot covers; its index is -1 if there is none.
   TermIndex newest() {
     return newest;
@@ -113,7 +144,9 @@ final class SnapshotScheduler<R> {
     for (int i = 0; i < all.size(); i++) {
       SnapshotFiles.Snapshot snapshot = all.get(i);
       try {
+        long startNanos = System.nanoTime();
         replica.restore(snapshot);
+        recordDuration(startNanos);
         newest = snapshot.at();
         newestBytes = Files.size(snapshot.file());
         return;
@@ -201,12 +234,12 @@ final class SnapshotScheduler<R> {
   }
 
   private boolean isDue() {
-    long commands = commandsBetweenSnapshots(config.get().threshold(), newestBytes);
+    long commands = commandsBetweenSnapshots(config.get().threshold(), countedBytes());
     return replica.commands() - commandsInNewest >= commands || isLogLarge();
   }
 
   private boolean isLogLarge() {
-    return replica.bytes().total() - bytesInNewest >= bytesBetweenSnapshots(newestBytes);
+    return replica.bytes().total() - bytesInNewest >= bytesBetweenSnapshots(countedBytes());
   }
 
   CompletableFuture<Void> take() {
@@ -267,7 +300,8 @@ final class SnapshotScheduler<R> {
         newest = state.at();
         commandsInNewest = state.commands();
         bytesInNewest = state.bytes();
-        observer.snapshotTaken(System.nanoTime() - startNanos);
+        recordDuration(startNanos);
+        observer.snapshotTaken(tookNanos);
         LOG.atInfo().addKeyValue("index", state.at().getIndex() + 1).log("snapshot complete up to");
       }
       var compaction =

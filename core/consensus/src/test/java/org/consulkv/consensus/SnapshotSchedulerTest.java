@@ -120,6 +120,18 @@ class SnapshotSchedulerTest {
   }
 
   @Test
+  void lowersTheThresholdsOfALargeStateOnlyWhileSnapshotsTakeLittleOfTheTime() {
+    long bytes = 1L << 30;
+    long tookNanos = SECONDS.toNanos(3);
+
+    long soon = SnapshotScheduler.countedBytes(bytes, tookNanos, SECONDS.toNanos(29));
+    long later = SnapshotScheduler.countedBytes(bytes, tookNanos, SECONDS.toNanos(30));
+
+    assertThat(SnapshotScheduler.bytesBetweenSnapshots(soon)).isEqualTo(bytes / 2);
+    assertThat(SnapshotScheduler.bytesBetweenSnapshots(later)).isEqualTo(bytes / 8);
+  }
+
+  @Test
   void appliesChangedSettings() throws IOException {
     server.close();
     var settings = new AtomicReference<>(new Snapshots(1_000, NEVER, 1_000));
