@@ -152,6 +152,7 @@ public final class BenchmarkTable {
     rows.put("stop-200000", new StartTimes.Stop(200_000));
     rows.put("restore-consul-1000000", new ConsulRestore(1_000_000));
     rows.put("first-put", new StartTimes.FirstPut());
+    rows.put("client-agent", new ClientAgentMemory());
     rows.put("kv-get", new CommandLine());
     rows.put("health-service-50", ServiceWorkloads.health(50));
     rows.put("health-service-50-gzip", ServiceWorkloads.compressedHealth(50));

@@ -34,25 +34,30 @@ record DnsThroughput(int instances, Type type) implements Workload {
       try (Client client = Client.connect(server.http())) {
         ServiceWorkloads.register(client, instances);
       }
-      try (Run run = new Run(server)) {
-        setting.turns().run(setting.warmUp(), run::runUntil);
-        run.latencies = new Histogram();
-        run.lost = 0;
-        double cpu = server.cpuSeconds();
-        double seconds = setting.turns().run(setting.measured(), run::runUntil);
-        double micros = (server.cpuSeconds() - cpu) * 1e6;
-        double rate = run.latencies.total() / seconds;
-        return Measurement.ofRate(
-            rate,
-            "%,.0f per s | %.1f us | p50 %.2f ms, p99 %.2f ms; %d sent again; %d bytes per"
-                + " response",
-            rate,
-            micros / run.latencies.total(),
-            run.latencies.millisAt(0.5),
-            run.latencies.millisAt(0.99),
-            run.lost,
-            run.answerBytes);
-      }
+      return measure(setting, server);
+    }
+  }
+
+  /// @param server the agent that receives the questions; its CPU time counts
+  Measurement measure(Setting setting, ServerProcess server) throws IOException {
+    try (Run run = new Run(server)) {
+      setting.turns().run(setting.warmUp(), run::runUntil);
+      run.latencies = new Histogram();
+      run.lost = 0;
+      double cpu = server.cpuSeconds();
+      double seconds = setting.turns().run(setting.measured(), run::runUntil);
+      double micros = (server.cpuSeconds() - cpu) * 1e6;
+      double rate = run.latencies.total() / seconds;
+      return Measurement.ofRate(
+          rate,
+          "%,.0f per s | %.1f us | p50 %.2f ms, p99 %.2f ms; %d sent again; %d bytes per"
+              + " response",
+          rate,
+          micros / run.latencies.total(),
+          run.latencies.millisAt(0.5),
+          run.latencies.millisAt(0.99),
+          run.lost,
+          run.answerBytes);
     }
   }
 

@@ -53,7 +53,7 @@ final class ServiceWorkloads {
   }
 
   /// Heartbeats of TTL checks.
-  static Workload heartbeats(int checks) {
+  static Throughput heartbeats(int checks) {
     List<ByteBuffer> requests =
         IntStream.range(0, checks)
             .mapToObj(i -> Requests.withBody("/v1/agent/check/pass/c" + i, "").with(0))
