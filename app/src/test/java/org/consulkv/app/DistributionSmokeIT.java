@@ -41,7 +41,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DistributionSmokeIT {
   @TempDir static Path directory;
 
+  /// Classes that only servers, other commands or optional features need.
+  private static final Pattern NOT_FOR_CLIENT_AGENTS =
+      Pattern.compile(
+          """
+          org\\.apache\\.ratis\\. | org\\.bouncycastle\\. | com\\.nimbusds\\. | databind\\.ObjectMapper
+          | org\\.consulkv\\.(
+              consensus\\. | consulrpc\\. | node\\.(ServerNode | bootstrap\\.) | cli\\.(kv | acl)\\.
+              | server\\.(LeaderDuties | engine\\.log\\.Command | \\S*[a-z]Maintenance\\b)
+              | state\\.(Database | store\\.(Store | Tables) | acl\\.AclCodec | \\S*Apply\\b))
+          """,
+          Pattern.COMMENTS);
+
   private final int httpPort = FreePort.next();
+  private final int lanPort = FreePort.next();
 
   @BeforeAll
   void copy() throws Exception {
@@ -134,6 +147,41 @@ class DistributionSmokeIT {
     withAgent(server, () -> assertThat(get("/v1/operator/consul-clients")).contains("Mode"));
 
     assertThat(text(classes).contains(" org.consulkv.consulrpc.")).isEqualTo(enabled);
+  }
+
+  /// Java loads all classes of a start-up cache, so this also tests the content of the cache.
+  @Test
+  void aClientAgentLoadsNothingThatOnlyServersNeed() throws Exception {
+    Path classes = directory.resolve("classes-client.log");
+    int port = FreePort.next();
+    List<String> client =
+        List.of(
+            "env",
+            "CONSUL_JAVA_OPTS=-Xlog:class+load:file=" + classes,
+            consul(),
+            "agent",
+            "-node=client",
+            "-data-dir=client-data",
+            "-bind=127.0.0.1",
+            "-retry-join=127.0.0.1:" + lanPort,
+            "-http-port=" + port,
+            "-dns-port=" + FreePort.next(),
+            "-serf-lan-port=" + FreePort.next());
+    String script =
+        """
+        export CONSUL_HTTP_ADDR=127.0.0.1:$1
+        until "$0" kv put forwarded 1; do sleep 0.1; done
+        "$0" services register -name=web || exit
+        until "$0" catalog services | grep web; do sleep 0.1; done
+        "$0" kv get -stale forwarded && "$0" kv delete forwarded
+        """;
+
+    withAgent(
+        serverCommand(),
+        () -> withAgent(client, () -> run("sh", "-c", script, consul(), "" + port)));
+
+    assertThat(text(classes)).contains(" org.consulkv.node.sync.RemoteCatalogClient ");
+    assertThat(text(classes).lines().filter(NOT_FOR_CLIENT_AGENTS.asPredicate())).isEmpty();
   }
 
   @Test
@@ -311,7 +359,7 @@ class DistributionSmokeIT {
         "-http-port=" + httpPort,
         "-dns-port=" + FreePort.next(),
         "-server-port=" + FreePort.next(),
-        "-serf-lan-port=" + FreePort.next(),
+        "-serf-lan-port=" + lanPort,
         "-serf-wan-port=" + FreePort.next());
   }
 

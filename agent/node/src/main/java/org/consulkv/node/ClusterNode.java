@@ -288,7 +288,7 @@ record ClusterNode(
 
   /// The server; empty for a client agent.
   Optional<Server> server() {
-    return Optional.ofNullable(serverNode).map(ServerNode::server);
+    return serverNode == null ? Optional.empty() : Optional.of(serverNode.server());
   }
 
   AgentTls tls() {
@@ -307,7 +307,7 @@ record ClusterNode(
   }
 
   private Optional<ModeController> modeController() {
-    return Optional.ofNullable(serverNode).flatMap(ServerNode::modeController);
+    return serverNode == null ? Optional.empty() : serverNode.modeController();
   }
 
   /// Assembles the operations of `consul migrate`; empty without `consul_clients.enabled`.

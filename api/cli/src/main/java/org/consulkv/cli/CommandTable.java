@@ -3,88 +3,13 @@ package org.consulkv.cli;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.consulkv.cli.acl.AclCommands;
-import org.consulkv.cli.acl.Login;
-import org.consulkv.cli.acl.TranslateRules;
 import org.consulkv.cli.agent.AgentCommand;
-import org.consulkv.cli.agent.AgentInfo;
 import org.consulkv.cli.agent.AgentRuntime;
-import org.consulkv.cli.agent.ForceLeave;
-import org.consulkv.cli.agent.Join;
-import org.consulkv.cli.agent.Keygen;
-import org.consulkv.cli.agent.Leave;
-import org.consulkv.cli.agent.Members;
-import org.consulkv.cli.agent.Monitor;
-import org.consulkv.cli.agent.Reload;
-import org.consulkv.cli.agent.SecureInit;
-import org.consulkv.cli.agent.TroubleshootPorts;
-import org.consulkv.cli.agent.Validate;
-import org.consulkv.cli.agent.Version;
-import org.consulkv.cli.catalog.CatalogDatacenters;
-import org.consulkv.cli.catalog.CatalogNodes;
-import org.consulkv.cli.catalog.CatalogServices;
-import org.consulkv.cli.catalog.Maint;
-import org.consulkv.cli.catalog.ServicesDeregister;
-import org.consulkv.cli.catalog.ServicesRegister;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ProgramVersion;
-import org.consulkv.cli.completion.CompletionCommands;
-import org.consulkv.cli.configentry.ConfigDelete;
-import org.consulkv.cli.configentry.ConfigList;
-import org.consulkv.cli.configentry.ConfigRead;
-import org.consulkv.cli.configentry.ConfigWrite;
-import org.consulkv.cli.connect.ConnectCommands;
-import org.consulkv.cli.debug.Debug;
-import org.consulkv.cli.doctor.Doctor;
-import org.consulkv.cli.event.Event;
-import org.consulkv.cli.event.Keyring;
-import org.consulkv.cli.event.Rtt;
-import org.consulkv.cli.excluded.ExcludedCommands;
-import org.consulkv.cli.health.Health;
-import org.consulkv.cli.kv.KvBind;
-import org.consulkv.cli.kv.KvDelete;
-import org.consulkv.cli.kv.KvDiff;
-import org.consulkv.cli.kv.KvEdit;
-import org.consulkv.cli.kv.KvExport;
-import org.consulkv.cli.kv.KvGet;
-import org.consulkv.cli.kv.KvHealth;
-import org.consulkv.cli.kv.KvHeartbeat;
-import org.consulkv.cli.kv.KvHistory;
-import org.consulkv.cli.kv.KvImport;
-import org.consulkv.cli.kv.KvLs;
-import org.consulkv.cli.kv.KvPurge;
-import org.consulkv.cli.kv.KvPut;
-import org.consulkv.cli.kv.KvRenew;
-import org.consulkv.cli.kv.KvRollback;
-import org.consulkv.cli.kv.KvSync;
-import org.consulkv.cli.kv.KvUnbind;
-import org.consulkv.cli.kv.KvWatch;
-import org.consulkv.cli.lock.Lock;
-import org.consulkv.cli.migrate.MigrateFollow;
-import org.consulkv.cli.migrate.MigrateSwitch;
-import org.consulkv.cli.operator.AutopilotGetConfig;
-import org.consulkv.cli.operator.AutopilotSetConfig;
-import org.consulkv.cli.operator.AutopilotState;
-import org.consulkv.cli.operator.LimitDelete;
-import org.consulkv.cli.operator.LimitList;
-import org.consulkv.cli.operator.LimitSet;
-import org.consulkv.cli.operator.RaftListPeers;
-import org.consulkv.cli.operator.RaftRecover;
-import org.consulkv.cli.operator.RaftRemovePeer;
-import org.consulkv.cli.operator.RaftTransferLeader;
-import org.consulkv.cli.operator.Top;
-import org.consulkv.cli.operator.UsageInstances;
-import org.consulkv.cli.snapshot.SnapshotDecode;
-import org.consulkv.cli.snapshot.SnapshotInspect;
-import org.consulkv.cli.snapshot.SnapshotRestore;
-import org.consulkv.cli.snapshot.SnapshotSave;
-import org.consulkv.cli.tls.TlsCaCreate;
-import org.consulkv.cli.tls.TlsCertCreate;
-import org.consulkv.cli.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
-/// All commands by name. Only the class of the requested command is loaded, which keeps the start
-/// fast.
+/// All commands by name. Only the requested command is created, which keeps the start fast.
 final class CommandTable {
   /// The commands that exist. The help, completion and the reference are derived from this list,
   /// and a command that is not in it cannot be run.
@@ -222,7 +147,10 @@ final class CommandTable {
 
   /// Returns a new command, or null if the name is that of a group or unknown.
   @Nullable Command find(String name) {
-    return NAMES.contains(name) ? create(name) : null;
+    if (name.equals("agent")) {
+      return new AgentCommand(agent);
+    }
+    return NAMES.contains(name) ? new CommandFactory(version, agent).create(name) : null;
   }
 
   /// Returns the last words of the commands and groups directly below a name, sorted.
@@ -258,103 +186,5 @@ final class CommandTable {
       }
     }
     return false;
-  }
-
-  private @Nullable Command create(String name) {
-    return switch (name) {
-      case "agent" -> new AgentCommand(agent);
-      case "force-leave" -> new ForceLeave();
-      case "health" -> new Health();
-      case "info" -> new AgentInfo();
-      case "join" -> new Join();
-      case "keygen" -> new Keygen();
-      case "secure init" -> new SecureInit(agent);
-      case "kv bind" -> new KvBind();
-      case "kv delete" -> new KvDelete();
-      case "kv diff" -> new KvDiff();
-      case "kv edit" -> new KvEdit();
-      case "kv export" -> new KvExport();
-      case "kv get" -> new KvGet();
-      case "kv health" -> new KvHealth();
-      case "kv heartbeat" -> new KvHeartbeat();
-      case "kv history" -> new KvHistory();
-      case "kv import" -> new KvImport();
-      case "kv ls" -> new KvLs();
-      case "kv put" -> new KvPut();
-      case "kv purge" -> new KvPurge();
-      case "kv renew" -> new KvRenew();
-      case "kv rollback" -> new KvRollback();
-      case "kv sync" -> new KvSync();
-      case "kv unbind" -> new KvUnbind();
-      case "kv watch" -> new KvWatch();
-      case "leave" -> new Leave();
-      case "members" -> new Members();
-      case "monitor" -> new Monitor();
-      case "operator raft list-peers" -> new RaftListPeers();
-      case "operator raft recover" -> new RaftRecover(agent.stoppedServer());
-      case "operator raft remove-peer" -> new RaftRemovePeer();
-      case "operator raft transfer-leader" -> new RaftTransferLeader();
-      case "reload" -> new Reload();
-      case "snapshot decode" -> new SnapshotDecode(agent.stateReader());
-      case "snapshot inspect" -> new SnapshotInspect(agent.stateReader());
-      case "migrate switch" -> MigrateSwitch.create(agent.stateReader());
-      case "snapshot restore" -> new SnapshotRestore(agent.stateReader());
-      case "snapshot save" -> new SnapshotSave();
-      case "validate" -> new Validate(agent);
-      case "version" -> new Version(version);
-      case "debug" -> new Debug();
-      case "doctor" -> new Doctor();
-      case "watch" -> new Watch();
-      default -> other(name);
-    };
-  }
-
-  private @Nullable Command other(String name) {
-    return switch (name) {
-      case "catalog datacenters" -> new CatalogDatacenters();
-      case "catalog nodes" -> new CatalogNodes();
-      case "catalog services" -> new CatalogServices();
-      case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
-          CompletionCommands.find(name);
-      case "config delete" -> new ConfigDelete(agent.hclReader());
-      case "config list" -> new ConfigList();
-      case "config read" -> new ConfigRead();
-      case "config write" -> new ConfigWrite(agent.hclReader());
-      case "event" -> new Event();
-      case "keyring" -> new Keyring();
-      case "lock" -> new Lock();
-      case "maint" -> new Maint();
-      case "migrate follow" -> MigrateFollow.create();
-      case "operator autopilot get-config" -> new AutopilotGetConfig();
-      case "operator autopilot set-config" -> new AutopilotSetConfig();
-      case "operator autopilot state" -> new AutopilotState();
-      case "operator limit delete" -> new LimitDelete();
-      case "operator limit list" -> new LimitList();
-      case "operator limit set" -> new LimitSet();
-      case "operator top" -> new Top();
-      case "operator usage instances" -> new UsageInstances();
-      case "rtt" -> new Rtt();
-      case "services deregister" -> new ServicesDeregister(agent.hclReader());
-      case "services register" -> new ServicesRegister(agent.hclReader());
-      case "tls ca create" -> new TlsCaCreate();
-      case "tls cert create" -> new TlsCertCreate();
-      case "troubleshoot ports" -> new TroubleshootPorts();
-      case "connect ca get-config",
-          "connect ca set-config",
-          "intention check",
-          "intention create",
-          "intention delete",
-          "intention get",
-          "intention list",
-          "intention match" ->
-          ConnectCommands.find(name);
-      case "acl translate-rules" -> new TranslateRules(agent::translateRules);
-      case "login" -> new Login(agent.awsSigner());
-      case "logout" -> AclCommands.find(name, agent.hclReader());
-      default ->
-          name.startsWith("acl ")
-              ? AclCommands.find(name, agent.hclReader())
-              : ExcludedCommands.find(name);
-    };
   }
 }

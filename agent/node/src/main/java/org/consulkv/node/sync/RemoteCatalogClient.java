@@ -18,11 +18,12 @@ import org.consulkv.node.sync.CatalogCalls.NodeQuery;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.CatalogCodec;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.coordinate.CoordinateCodec;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.state.store.CommandCodec;
@@ -93,13 +94,15 @@ public final class RemoteCatalogClient implements CatalogClient {
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String secret) {
-    return writer.write(fence -> send(command, secret, fence).thenRun(router::countWrite));
+    Bytes encoded = CommandCodec.encodeOneOf(CatalogCodec.COMMANDS, command);
+    return writer.write(fence -> send(encoded, secret, fence).thenRun(router::countWrite));
   }
 
   @Override
   public void updateCoordinate(NodeCoordinate coordinate, String secret) {
+    var update = new CoordinateCommand.Update(List.of(coordinate));
     var _ =
-        send(new CoordinateCommand.Update(java.util.List.of(coordinate)), secret, LeaderFences.NONE)
+        send(CommandCodec.encodeOneOf(CoordinateCodec.COMMANDS, update), secret, LeaderFences.NONE)
             .whenComplete((_, failure) -> {
               if (failure != null) {
                 LOG.debug("failed to send the network coordinate", failure);
@@ -107,7 +110,7 @@ public final class RemoteCatalogClient implements CatalogClient {
             });
   }
 
-  private CompletableFuture<Void> send(Command command, String secret, long fence) {
+  private CompletableFuture<Void> send(Bytes command, String secret, long fence) {
     return router
         .toServer(changeCall(router, command, false, secret, fence))
         .thenAccept(RemoteCatalogClient::requireAllowed);
@@ -117,8 +120,8 @@ public final class RemoteCatalogClient implements CatalogClient {
   ///
   /// @param onlyLeader whether the receiver must be the leader
   static RoutedCall changeCall(
-      Router router, Command command, boolean onlyLeader, String secret, long fence) {
-    var change = new CatalogChange(CommandCodec.encode(command), onlyLeader, secret, fence);
+      Router router, Bytes command, boolean onlyLeader, String secret, long fence) {
+    var change = new CatalogChange(command, onlyLeader, secret, fence);
     return new RoutedCall(
         CatalogCalls.CHANGE.name(),
         CatalogCalls.CHANGE.encodeRequest(change),

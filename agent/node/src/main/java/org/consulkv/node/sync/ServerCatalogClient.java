@@ -22,6 +22,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.CoordinateCommand;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.store.CommandCodec;
 
 /// Accesses the catalog of a cluster from one of its servers: reads are local unless it is sick,
 /// changes go to the leader.
@@ -144,7 +145,11 @@ public final class ServerCatalogClient implements CatalogClient {
         gateway,
         arrival,
         router,
-        onlyHere ? null : () -> RemoteCatalogClient.changeCall(router, command, true, token, fence),
+        onlyHere
+            ? null
+            : () ->
+                RemoteCatalogClient.changeCall(
+                    router, CommandCodec.encode(command), true, token, fence),
         answer ->
             CompletableFuture.completedFuture(answer)
                 .thenAccept(RemoteCatalogClient::requireAllowed),

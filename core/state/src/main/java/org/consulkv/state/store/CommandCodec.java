@@ -48,36 +48,39 @@ public final class CommandCodec {
   private static final int OWNER = 5;
   private static final int AUTOMATIC = 6;
 
-  private static final List<MessageCodec<? extends Command>> KINDS =
-      Stream.of(
-              LogCodec.COMMANDS,
-              KvCodec.COMMANDS,
-              KeyHealthCodec.COMMANDS,
-              HistoryCodec.COMMANDS,
-              SessionCodec.COMMANDS,
-              CatalogCodec.COMMANDS,
-              CoordinateCodec.COMMANDS,
-              TxnCodec.COMMANDS,
-              RestoreCodec.COMMANDS,
-              QueryCodec.COMMANDS,
-              AutopilotCodec.COMMANDS,
-              ConfigEntryCodec.COMMANDS,
-              AclCodec.COMMANDS,
-              CaCodec.COMMANDS,
-              ServiceCaCodec.COMMANDS)
-          .flatMap(List::stream)
-          .toList();
+  /// All kinds of commands. A class of its own, which client agents never load.
+  private static final class Kinds {
+    static final List<MessageCodec<? extends Command>> ALL =
+        Stream.of(
+                LogCodec.COMMANDS,
+                KvCodec.COMMANDS,
+                KeyHealthCodec.COMMANDS,
+                HistoryCodec.COMMANDS,
+                SessionCodec.COMMANDS,
+                CatalogCodec.COMMANDS,
+                CoordinateCodec.COMMANDS,
+                TxnCodec.COMMANDS,
+                RestoreCodec.COMMANDS,
+                QueryCodec.COMMANDS,
+                AutopilotCodec.COMMANDS,
+                ConfigEntryCodec.COMMANDS,
+                AclCodec.COMMANDS,
+                CaCodec.COMMANDS,
+                ServiceCaCodec.COMMANDS)
+            .flatMap(List::stream)
+            .toList();
 
-  private static final Map<Class<?>, MessageCodec<? extends Command>> BY_TYPE =
-      KINDS.stream().collect(Collectors.toUnmodifiableMap(MessageCodec::type, Function.identity()));
+    static final Map<Class<?>, MessageCodec<? extends Command>> BY_TYPE =
+        ALL.stream().collect(Collectors.toUnmodifiableMap(MessageCodec::type, Function.identity()));
 
-  private static final Map<Integer, MessageCodec<? extends Command>> BY_NUMBER =
-      KINDS.stream().collect(Collectors.toUnmodifiableMap(MessageCodec::kind, Function.identity()));
+    static final Map<Integer, MessageCodec<? extends Command>> BY_NUMBER =
+        ALL.stream().collect(Collectors.toUnmodifiableMap(MessageCodec::kind, Function.identity()));
+  }
 
   private CommandCodec() {}
 
   private static MessageCodec<? extends Command> kindOf(Command command) {
-    MessageCodec<? extends Command> kind = BY_TYPE.get(command.getClass());
+    MessageCodec<? extends Command> kind = Kinds.BY_TYPE.get(command.getClass());
     if (kind == null) {
       throw new Invariant.Broken(command.getClass() + " has no codec");
     }
@@ -93,12 +96,27 @@ public final class CommandCodec {
   /// @param stamp null for none
   public static Bytes encode(Command command, @Nullable Stamp stamp) {
     return command instanceof AuthorizedCommand authorized
-        ? encode(authorized.command(), stamp, authorized.owners())
-        : encode(command, stamp, List.of());
+        ? encode(kindOf(authorized.command()), authorized.command(), stamp, authorized.owners())
+        : encode(kindOf(command), command, stamp, List.of());
   }
 
-  private static Bytes encode(Command command, @Nullable Stamp stamp, List<Ownership> owners) {
-    MessageCodec<? extends Command> kind = kindOf(command);
+  /// As [#encode(Command)], without loading the codecs of other capabilities.
+  ///
+  /// @param kinds the codecs of the command's capability
+  public static Bytes encodeOneOf(List<MessageCodec<? extends Command>> kinds, Command command) {
+    for (MessageCodec<? extends Command> kind : kinds) {
+      if (kind.type() == command.getClass()) {
+        return encode(kind, command, null, List.of());
+      }
+    }
+    throw new Invariant.Broken(command.getClass() + " has no codec");
+  }
+
+  private static Bytes encode(
+      MessageCodec<? extends Command> kind,
+      Command command,
+      @Nullable Stamp stamp,
+      List<Ownership> owners) {
     var out = new MessageWriter();
     out.number(KIND, kind.kind());
     writeContent(kind, command, out);
@@ -177,7 +195,7 @@ public final class CommandCodec {
       throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
     int number = in.readTag() == KIND << 3 ? in.readUInt32() : 0;
-    MessageCodec<? extends Command> kind = BY_NUMBER.get(number);
+    MessageCodec<? extends Command> kind = Kinds.BY_NUMBER.get(number);
     if (kind == null || !expected.contains(kind.type())) {
       throw new IOException("unexpected command kind " + number);
     }
@@ -218,7 +236,7 @@ public final class CommandCodec {
         default -> in.skipField(tag);
       }
     }
-    MessageCodec<? extends Command> kind = BY_NUMBER.get(number);
+    MessageCodec<? extends Command> kind = Kinds.BY_NUMBER.get(number);
     if (kind != null) {
       Command content =
           kind.read(

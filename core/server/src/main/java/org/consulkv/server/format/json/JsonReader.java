@@ -2,15 +2,14 @@ package org.consulkv.server.format.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonEOFException;
-import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.std.JsonNodeDeserializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -22,10 +21,8 @@ import org.consulkv.hcl.JsonSyntaxParser;
 /// Parses request bodies as Go does: anything after the first JSON value is ignored, and errors
 /// have Go's text.
 public final class JsonReader {
-  private static final ObjectMapper MAPPER =
-      new ObjectMapper(JsonSyntaxParser.newFactory())
-          .registerModule(
-              new SimpleModule().addDeserializer(JsonNode.class, new TreeDeserializer()));
+  private static final JsonFactory PARSERS = JsonSyntaxParser.newFactory();
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final Pattern CHARACTER = Pattern.compile("\\('(.)' \\(code");
 
   /// Enough for a configuration entry with 5,000 intentions.
@@ -53,20 +50,49 @@ public final class JsonReader {
     return count;
   }
 
+  /// Builds the value that starts at the current token; the parser limits the depth. Jackson's
+  /// `ObjectMapper` would load 300 classes for this, which take 4 MB on every client agent.
+  private static JsonNode value(JsonParser parser) throws IOException {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> object(parser);
+      case START_ARRAY -> array(parser);
+      case VALUE_STRING -> NODES.textNode(parser.getText());
+      case VALUE_NUMBER_INT -> integer(parser);
+      case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDoubleValue());
+      case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
+      case VALUE_NULL -> NODES.nullNode();
+      default -> throw new JsonParseException(parser, "unexpected " + parser.getText());
+    };
+  }
+
   /// Moves a repeated field to the end, so that it also overrides spellings in another case.
-  private static final class TreeDeserializer extends JsonNodeDeserializer {
-    @Override
-    protected void _handleDuplicateField(
-        JsonParser parser,
-        DeserializationContext context,
-        JsonNodeFactory factory,
-        String name,
-        ObjectNode object,
-        JsonNode earlier,
-        JsonNode later) {
-      object.remove(name);
-      object.set(name, later);
+  private static JsonNode object(JsonParser parser) throws IOException {
+    ObjectNode object = NODES.objectNode();
+    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      parser.nextToken();
+      JsonNode value = value(parser);
+      if (object.replace(name, value) != null) {
+        object.remove(name);
+        object.set(name, value);
+      }
     }
+    return object;
+  }
+
+  private static JsonNode array(JsonParser parser) throws IOException {
+    ArrayNode array = NODES.arrayNode();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      array.add(value(parser));
+    }
+    return array;
+  }
+
+  private static JsonNode integer(JsonParser parser) throws IOException {
+    return switch (parser.getNumberType()) {
+      case INT -> NODES.numberNode(parser.getIntValue());
+      case LONG -> NODES.numberNode(parser.getLongValue());
+      default -> NODES.numberNode(parser.getBigIntegerValue());
+    };
   }
 
   /// Parses the first value of the body.
@@ -84,12 +110,11 @@ public final class JsonReader {
     if (text.isBlank()) {
       throw new JsonDecodeException("EOF");
     }
-    try (JsonParser parser = MAPPER.createParser(text)) {
-      JsonNode node = MAPPER.readTree(parser);
-      if (node == null) {
+    try (JsonParser parser = PARSERS.createParser(text)) {
+      if (parser.nextToken() == null) {
         throw new JsonDecodeException("EOF");
       }
-      return node;
+      return value(parser);
     } catch (JsonEOFException e) {
       throw new JsonDecodeException("unexpected EOF");
     } catch (JsonParseException e) {
