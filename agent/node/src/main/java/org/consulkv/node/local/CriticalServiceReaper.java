@@ -3,12 +3,14 @@ package org.consulkv.node.local;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Gatherers;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.discovery.removal.RemovalOperations.Held;
 import org.consulkv.server.discovery.removal.RemovalOperations.HeldServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,7 @@ public final class CriticalServiceReaper implements AutoCloseable {
     CompletableFuture<?> reach();
 
     /// As [HeldServices].
-    CompletableFuture<List<String>> held(List<String> services);
+    CompletableFuture<Held> held(List<String> services);
   }
 
   private CriticalServiceReaper(
@@ -81,7 +83,8 @@ public final class CriticalServiceReaper implements AutoCloseable {
       interrupted = false;
       state.restartCriticalTimes();
     }
-    List<String> names = state.servicesToDeregister().values().stream().distinct().toList();
+    List<String> names =
+        state.servicesToDeregister(Duration.ZERO).values().stream().distinct().toList();
     CompletableFuture<?> done = CompletableFuture.completedFuture(null);
     for (List<String> asked :
         names.stream().gather(Gatherers.windowFixed(HeldServices.MAX_SERVICES)).toList()) {
@@ -93,16 +96,18 @@ public final class CriticalServiceReaper implements AutoCloseable {
   }
 
   /// Reads the state again, because a check may have recovered during the call.
-  private void deregister(PeriodicTask.Round round, List<String> asked, List<String> held) {
-    if (!held.isEmpty()) {
+  private void deregister(PeriodicTask.Round round, List<String> asked, Held held) {
+    if (!held.services().isEmpty()) {
       LOG.atInfo()
-          .addKeyValue("services", String.join(",", held))
+          .addKeyValue("services", String.join(",", held.services()))
           .log("keeping critical services, because the leader holds back their deregistration");
     }
+    Set<String> heldTooLong = state.servicesToDeregister(held.maxHold()).keySet();
     state
-        .servicesToDeregister()
+        .servicesToDeregister(Duration.ZERO)
         .forEach((id, name) -> {
-          if (asked.contains(name) && !held.contains(name) && round.isCurrent()) {
+          boolean waits = held.services().contains(name) && !heldTooLong.contains(id);
+          if (asked.contains(name) && !waits && round.isCurrent()) {
             deregister(id);
           }
         });

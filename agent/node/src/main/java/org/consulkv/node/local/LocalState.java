@@ -1,5 +1,6 @@
 package org.consulkv.node.local;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -357,14 +358,19 @@ public final class LocalState implements CheckListener {
   }
 
   /// The names of the services with a check that has been critical for too long, by their ids.
-  synchronized Map<String, String> servicesToDeregister() {
+  ///
+  /// @param overdue the time that must have passed since then
+  synchronized Map<String, String> servicesToDeregister(Duration overdue) {
     Map<String, String> names = new TreeMap<>(FoldedName.ORDER);
     long nowNanos = clock.nanos();
     criticalSinceNanos.forEach((id, sinceNanos) -> {
       LocalCheck check = checks.get(id);
       if (check != null
           && deregisters(check)
-          && nowNanos - sinceNanos > check.deregisterAfter().toNanos()) {
+          && Duration.ofNanos(nowNanos - sinceNanos)
+                  .minus(check.deregisterAfter())
+                  .compareTo(overdue)
+              > 0) {
         names.put(check.serviceId(), ownerOf(check));
       }
     });

@@ -2,6 +2,7 @@ package org.consulkv.node.sync;
 
 import static org.consulkv.node.sync.CatalogCalls.HELD;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.consulkv.node.sync.CatalogCalls.HeldResult;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.discovery.removal.RemovalOperations.Held;
 import org.consulkv.server.discovery.removal.RemovalOperations.HeldServices;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
@@ -41,7 +43,7 @@ public record RemovalClient(
   }
 
   @Override
-  public CompletableFuture<List<String>> held(List<String> services) {
+  public CompletableFuture<Held> held(List<String> services) {
     var query = new HeldQuery(services, token.get(), false);
     return server.isPresent()
         ? onLeader(server.get(), router, query, Envelope.ofSystem(), Envelope.ofSystem())
@@ -60,11 +62,13 @@ public record RemovalClient(
               HeldQuery query = HELD.decodeRequest(request);
               Envelope arrival = CallWorkers.envelope(query.token()).limitedAs(HELD.name(), false);
               return onLeader(server, router, query, arrival, CallWorkers.envelope(query.token()))
-                  .thenApply(held -> HELD.encodeResponse(new HeldResult(held)));
+                  .thenApply(held ->
+                      HELD.encodeResponse(
+                          new HeldResult(held.services(), held.maxHold().toMillis())));
             }));
   }
 
-  private static CompletableFuture<List<String>> onLeader(
+  private static CompletableFuture<Held> onLeader(
       Server server, Router router, HeldQuery query, Envelope arrival, Envelope caller) {
     var forwarded = new HeldQuery(query.services(), query.token(), true);
     var operation = new HeldServices(server.capabilities().removals(), query.services());
@@ -92,14 +96,15 @@ public record RemovalClient(
         HELD.name(), HELD.encodeRequest(query), true, RemoteCatalogClient.TIMEOUT, router.nanos());
   }
 
-  private static List<String> decode(Bytes response) {
-    return HELD.decodeResponse(response).services();
+  private static Held decode(Bytes response) {
+    HeldResult result = HELD.decodeResponse(response);
+    return new Held(result.services(), Duration.ofMillis(result.maxHoldMillis()));
   }
 
   /// Release 1.0.0 has no brake.
-  private static CompletableFuture<List<String>> noneOnOlderRelease(Throwable failure) {
+  private static CompletableFuture<Held> noneOnOlderRelease(Throwable failure) {
     return RpcErrors.isUnknownMethod(failure)
-        ? CompletableFuture.completedFuture(List.of())
+        ? CompletableFuture.completedFuture(Held.NONE)
         : CompletableFuture.failedFuture(failure);
   }
 }

@@ -11,8 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.checks.CheckStatus;
+import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.discovery.removal.RemovalBrake;
+import org.consulkv.server.discovery.removal.RemovalOperations.HeldServices;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.permission.Caller;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +114,30 @@ class CriticalServiceReaperTest {
     agent.result("service:web", CheckStatus.PASSING, "");
     agent.time.advance(Duration.ofMinutes(10));
     assertThat(agent.catalogIds()).contains("web");
+  }
+
+  @Test
+  void keepsAServiceForTheLongestHoldAlthoughAnotherCallerHasAskedBefore() {
+    agent.service(WEB.replace("1m", "2h"));
+    agent.removals.configure(new BrakeSettings(50, 3, Duration.ofHours(1)));
+    agent
+        .removals
+        .brake()
+        .update(RemovalBrake.Kind.INSTANCES, List.of(new RemovalBrake.Group("web", 9, 10)));
+    agent.time.advance(Duration.ofMinutes(2));
+    Envelope nobody = Envelope.of(Caller.unauthenticated(AuditTrail.NONE), Runnable::run);
+    assertThat(
+            agent
+                .server
+                .gateway()
+                .execute(nobody, new HeldServices(agent.removals, List.of("web"))))
+        .isCompleted();
+
+    agent.time.advance(Duration.ofMinutes(177));
+    assertThat(agent.catalogIds()).contains("web");
+
+    agent.time.advance(Duration.ofMinutes(2));
+    assertThat(agent.catalogIds()).isEmpty();
   }
 
   @Test

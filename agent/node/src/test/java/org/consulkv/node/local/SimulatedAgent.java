@@ -25,6 +25,7 @@ import org.consulkv.node.sync.LeaderCatalogClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.removal.RemovalOperations;
+import org.consulkv.server.discovery.removal.RemovalOperations.Held;
 import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -126,7 +127,7 @@ public final class SimulatedAgent {
     }
 
     @Override
-    public CompletableFuture<List<String>> held(List<String> services) {
+    public CompletableFuture<Held> held(List<String> services) {
       return server
           .gateway()
           .execute(Envelope.ofSystem(), new RemovalOperations.HeldServices(removals, services));

@@ -9,6 +9,7 @@ import org.consulkv.node.keycheck.RemoteKeyCheckClient;
 import org.consulkv.node.sync.RemoteCatalogClient;
 import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.discovery.removal.RemovalOperations.Held;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,7 +25,7 @@ class RemovalFallbackTest {
     cluster.fails("s2", RpcException.Reason.UNREACHABLE);
   }
 
-  private CompletableFuture<List<String>> held() {
+  private CompletableFuture<Held> held() {
     var keyChecks = new RemoteKeyCheckClient(router, "n", () -> "");
     var catalog = new RemoteCatalogClient(router, () -> "", keyChecks.writer());
     var answer =
@@ -37,7 +38,7 @@ class RemovalFallbackTest {
   void serversOfAnEarlierReleaseHoldNothing() {
     var unknown = new RpcException(RpcException.Reason.UNREACHABLE, "unknown method catalog.held");
     cluster.answers.put("s1", () -> CompletableFuture.failedFuture(unknown));
-    assertThat(held()).isCompletedWithValue(List.of());
+    assertThat(held()).isCompletedWithValue(Held.NONE);
   }
 
   @ParameterizedTest

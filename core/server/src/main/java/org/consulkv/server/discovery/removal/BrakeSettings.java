@@ -6,7 +6,8 @@ import java.time.Duration;
 ///
 /// @param failingPercent the brake engages above this share of a group; 0 turns it off
 /// @param minFailing fewer failures in a group never engage it
-/// @param maxHold the longest time for which it holds back the removals of one group
+/// @param maxHold the longest time for which it holds back the removal of an instance, or the
+///   removals of one group of keys or nodes
 public record BrakeSettings(int failingPercent, int minFailing, Duration maxHold) {
   public static final BrakeSettings OFF = new BrakeSettings(0, 3, Duration.ofHours(24));
 

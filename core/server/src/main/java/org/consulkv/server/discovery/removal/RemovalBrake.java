@@ -30,6 +30,9 @@ public final class RemovalBrake {
   /// by one, and the last ones are overdue by then.
   static final Duration RELEASE_DELAY = Duration.ofMinutes(5);
 
+  /// A hold of instances is reported this long after the last question. Agents ask every 30 s.
+  static final Duration QUESTION_LIFETIME = Duration.ofMinutes(5);
+
   private final Clock clock;
   private final Map<Kind, Map<String, Engaged>> engaged = new EnumMap<>(Kind.class);
   private BrakeSettings settings = BrakeSettings.OFF;
@@ -75,7 +78,8 @@ public final class RemovalBrake {
     /// Null until a removal is held back.
     private @Nullable Instant heldSince;
 
-    private long heldSinceNanos;
+    /// The time of [#heldSince]; for instances, that of the last question.
+    private long timedFromNanos;
 
     Engaged(Group group) {
       this.group = group;
@@ -120,6 +124,9 @@ public final class RemovalBrake {
   }
 
   /// Whether a removal that is due now has to wait, because of its own group or that of all.
+  ///
+  /// For instances, the caller must apply [BrakeSettings#maxHold]. Only their agents know when they
+  /// are due, and anybody can ask in the name of an agent.
   public synchronized boolean holdBack(Kind kind, String group) {
     Map<String, Engaged> known = engaged.getOrDefault(kind, Map.of());
     boolean own = holdBack(kind, known.get(kind.identity(group)));
@@ -130,9 +137,12 @@ public final class RemovalBrake {
     if (one == null || isReleased(one)) {
       return false;
     }
-    if (one.heldSince == null) {
+    boolean isNew = one.heldSince == null || (kind == Kind.INSTANCES && !isHolding(kind, one));
+    if (isNew || kind == Kind.INSTANCES) {
+      one.timedFromNanos = clock.nanos();
+    }
+    if (isNew) {
       one.heldSince = clock.now();
-      one.heldSinceNanos = clock.nanos();
       LOG.atWarn()
           .addKeyValue("kind", kind.word())
           .addKeyValue("group", one.group.name().equals(ALL) ? "(all)" : one.group.name())
@@ -140,14 +150,14 @@ public final class RemovalBrake {
           .addKeyValue("total", one.group.total())
           .log("the removal brake holds back automatic removal, because much fails at once");
     }
-    return isHolding(one);
+    return isHolding(kind, one);
   }
 
   /// The current holds, in the order of their names.
   public synchronized List<Hold> holds(Kind kind) {
     List<Hold> holds = new ArrayList<>();
     for (Engaged one : current(kind).values()) {
-      if (one.heldSince != null && isHolding(one)) {
+      if (one.heldSince != null && isHolding(kind, one)) {
         holds.add(new Hold(kind, one.group, one.heldSince, one.recoveredNanos.isPresent()));
       }
     }
@@ -156,7 +166,7 @@ public final class RemovalBrake {
 
   synchronized boolean holdsAny(Kind kind) {
     return engaged.getOrDefault(kind, Map.of()).values().stream()
-        .anyMatch(one -> one.heldSince != null && isHolding(one) && !isReleased(one));
+        .anyMatch(one -> one.heldSince != null && isHolding(kind, one) && !isReleased(one));
   }
 
   private Map<String, Engaged> current(Kind kind) {
@@ -165,8 +175,9 @@ public final class RemovalBrake {
     return known;
   }
 
-  private boolean isHolding(Engaged one) {
-    return clock.nanos() - one.heldSinceNanos < settings.maxHold().toNanos();
+  private boolean isHolding(Kind kind, Engaged one) {
+    Duration limit = kind == Kind.INSTANCES ? QUESTION_LIFETIME : settings.maxHold();
+    return clock.nanos() - one.timedFromNanos < limit.toNanos();
   }
 
   private boolean isReleased(Engaged one) {

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.removal;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,12 +25,28 @@ import org.consulkv.server.format.json.JsonMapping;
 public final class RemovalOperations {
   private RemovalOperations() {}
 
+  /// The services whose overdue instances an agent must keep.
+  ///
+  /// @param maxHold the agent deregisters an instance nevertheless when it is overdue by this much
+  public record Held(List<String> services, Duration maxHold) {
+    public static final Held NONE = new Held(List.of(), Duration.ZERO);
+    private static final Duration UNLIMITED = Duration.ofMillis(Long.MAX_VALUE);
+
+    public Held {
+      services = List.copyOf(services);
+    }
+
+    private static Held of(List<String> services, Duration maxHold) {
+      return services.isEmpty() ? NONE : new Held(services, maxHold);
+    }
+  }
+
   /// Returns those of the services whose overdue instances an agent must keep for now.
   ///
-  /// It needs no permission, because an agent without a token deregisters too. For a service that
+  /// It needs no permission, because an agent without a token deregisters too. So a call must never
+  /// shorten the hold of another agent: each agent measures `max_hold` itself. For a service that
   /// the caller may not read, the answer is whether the brake holds any instances.
-  public record HeldServices(Removals removals, List<String> services)
-      implements Action<List<String>> {
+  public record HeldServices(Removals removals, List<String> services) implements Action<Held> {
     public static final int MAX_SERVICES = 32;
 
     @Override
@@ -46,19 +63,20 @@ public final class RemovalOperations {
     }
 
     @Override
-    public CompletableFuture<List<String>> run(Context context) {
+    public CompletableFuture<Held> run(Context context) {
       if (removals.grace().isRunning()) {
-        return completedFuture(services);
+        return completedFuture(Held.of(services, Held.UNLIMITED));
       }
       List<String> held =
           services.stream().filter(it -> removals.brake().holdBack(Kind.INSTANCES, it)).toList();
       Predicate<String> hidden = it -> !context.caller().has(AgentPermissions.toReadService(it));
       boolean holdsHidden =
           services.stream().anyMatch(hidden) && removals.brake().holdsAny(Kind.INSTANCES);
-      return completedFuture(
+      List<String> kept =
           services.stream()
               .filter(it -> hidden.test(it) ? holdsHidden : held.contains(it))
-              .toList());
+              .toList();
+      return completedFuture(Held.of(kept, removals.brake().settings().maxHold()));
     }
   }
 

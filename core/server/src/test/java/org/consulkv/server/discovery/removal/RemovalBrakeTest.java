@@ -66,18 +66,34 @@ class RemovalBrakeTest {
 
   @Test
   void givesUpAfterTheLongestHoldUntilTheGroupHasRecovered() {
-    fails("web", 3, 3);
+    brake.update(KEYS, List.of(new Group("web/", 3, 3)));
     time.advance(ofHours(5));
-    assertThat(brake.holdBack(INSTANCES, "web")).isTrue();
+    assertThat(brake.holdBack(KEYS, "web/")).isTrue();
     time.advance(ofHours(2));
+    brake.update(KEYS, List.of(new Group("web/", 3, 3)));
+    assertThat(brake.holdBack(KEYS, "web/")).isFalse();
+    assertThat(brake.holds(KEYS)).isEmpty();
+
+    brake.update(KEYS, List.of(new Group("web/", 0, 3)));
+    time.advance(RemovalBrake.RELEASE_DELAY);
+    brake.update(KEYS, List.of(new Group("web/", 3, 3)));
+    assertThat(brake.holdBack(KEYS, "web/")).isTrue();
+  }
+
+  @Test
+  void reportsAHoldOfInstancesForAsLongAsAgentsAsk() {
     fails("web", 3, 3);
-    assertThat(brake.holdBack(INSTANCES, "web")).isFalse();
+    for (int minute = 0; minute < 180; minute++) {
+      assertThat(brake.holdBack(INSTANCES, "web")).isTrue();
+      time.advance(Duration.ofMinutes(1));
+      assertThat(brake.holds(INSTANCES)).hasSize(1);
+    }
+
+    time.advance(RemovalBrake.QUESTION_LIFETIME);
     assertThat(brake.holds(INSTANCES)).isEmpty();
 
-    fails("web", 0, 3);
-    time.advance(RemovalBrake.RELEASE_DELAY);
-    fails("web", 3, 3);
     assertThat(brake.holdBack(INSTANCES, "web")).isTrue();
+    assertThat(brake.holds(INSTANCES)).map(RemovalBrake.Hold::since).containsExactly(time.now());
   }
 
   @Test

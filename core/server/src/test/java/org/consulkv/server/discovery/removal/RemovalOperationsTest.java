@@ -78,7 +78,7 @@ class RemovalOperationsTest {
   }
 
   private List<String> held(Caller caller, String... services) {
-    return run(caller, new RemovalOperations.HeldServices(removals, List.of(services)));
+    return run(caller, new RemovalOperations.HeldServices(removals, List.of(services))).services();
   }
 
   private List<Group> shown(Caller caller) {
@@ -124,6 +124,30 @@ class RemovalOperationsTest {
     instances("web", 3, "a");
     assertThat(held(NOBODY, "web", "db")).containsExactly("web", "db");
     assertThat(shown(NOBODY)).isEmpty();
+  }
+
+  @Test
+  void anEarlierCallShortensNoHold() {
+    instances("web", 3, "a");
+    assertThat(held(NOBODY, "web")).containsExactly("web");
+
+    node.time.advance(HALF.maxHold());
+
+    for (Caller caller : List.of(NOBODY, Caller.SYSTEM)) {
+      assertThat(run(caller, new RemovalOperations.HeldServices(removals, List.of("web"))))
+          .isEqualTo(new RemovalOperations.Held(List.of("web"), HALF.maxHold()));
+    }
+  }
+
+  @Test
+  void theGracePeriodIsNotLimitedByTheLongestHold() {
+    removals.configure(new BrakeSettings(50, 3, Duration.ofSeconds(1)));
+    instances("web", 1, "a");
+    node.log.lead(false);
+    node.log.lead(true);
+
+    assertThat(run(NOBODY, new RemovalOperations.HeldServices(removals, List.of("web"))).maxHold())
+        .isGreaterThan(Duration.ofDays(365));
   }
 
   @Test
