@@ -19,8 +19,8 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 ///
 /// Arguments: the executables, separated by commas; the number of rounds; the seconds per round;
 /// and the names of the workloads (default: all but the [LongRows]). Several executables, and
-/// workloads that are joined by `+`, are measured in [Turns]. Each row shows the round with the
-/// median result.
+/// workloads that are joined by `+`, are measured in [Turns]; those of etcd run once, whatever the
+/// executables. Each row shows the round with the median result.
 ///
 /// With the property `compare`, the default is the hot paths, and the exit status is 1 if the
 /// second executable is worse than the first in a [Comparison].
@@ -109,12 +109,13 @@ public final class BenchmarkTable {
     List<Callable<Row>> rows = new ArrayList<>();
     for (String name : names) {
       Workload workload = Objects.requireNonNull(all().get(name));
-      for (String executable : executables) {
+      List<String> measuredWith = name.endsWith("-etcd") ? List.of("etcd") : executables;
+      for (String executable : measuredWith) {
         // Agents run in directories of their own. A name without a slash is looked up in the PATH.
         Path consul =
             executable.contains("/") ? Path.of(executable).toAbsolutePath() : Path.of(executable);
         var setting = new Workload.Setting(consul, measured, measured, Security.NONE, turns);
-        String label = executables.size() == 1 ? name : label(name, executable);
+        String label = measuredWith.size() == 1 ? name : label(name, executable);
         rows.add(() -> new Row(label, workload.run(setting)));
       }
     }
@@ -147,6 +148,7 @@ public final class BenchmarkTable {
     if (ChangeDelivery.hasEtcd()) {
       rows.put("prefix-10000-etcd", ChangeDelivery.ETCD::onePrefix);
       rows.put("4000-keys-etcd", ChangeDelivery.ETCD::manyKeys);
+      rows.putAll(ofEtcd());
     }
     rows.put("restart-200000", new StartTimes.Restart(200_000));
     rows.put("stop-200000", new StartTimes.Stop(200_000));
@@ -184,11 +186,11 @@ public final class BenchmarkTable {
     Throughput get = reads("/v1/kv/bench/first");
     rows.put("cluster-put-leader", ThreeServers.through(ThreeServers::leader, put));
     rows.put("cluster-put-follower", ThreeServers.through(ThreeServers::follower, put));
-    if (ChangeDelivery.hasEtcd()) {
-      Throughput etcd = writes(PUT_KEYS, key -> Requests.etcdPut("bench/put/" + key));
-      rows.put("cluster-put-leader-etcd", ThreeServers.throughEtcd(true, etcd));
-      rows.put("cluster-put-follower-etcd", ThreeServers.throughEtcd(false, etcd));
-    }
+    rows.put("cluster-put-leader-https", ThreeServers.securedThrough(ThreeServers::leader, put));
+    rows.put(
+        "cluster-put-follower-https", ThreeServers.securedThrough(ThreeServers::follower, put));
+    rows.put(
+        "cluster-get-follower-https", ThreeServers.securedThrough(ThreeServers::follower, get));
     rows.put("cluster-start", new StartTimes.ClusterStart());
     rows.put("cluster-get-leader", ThreeServers.through(ThreeServers::leader, get));
     rows.put("cluster-get-follower", ThreeServers.through(ThreeServers::follower, get));
@@ -198,6 +200,28 @@ public final class BenchmarkTable {
     rows.put("cluster-visibility", new WriteVisibility());
     rows.put("cluster-failover", new Failover());
     return rows;
+  }
+
+  private static Map<String, Workload> ofEtcd() {
+    var rows = new LinkedHashMap<String, Workload>();
+    Throughput put = writes(PUT_KEYS, key -> Requests.etcdPut("bench/put/" + key));
+    ByteBuffer read = Requests.etcdGet("bench/first");
+    Throughput get = new Throughput(client -> {}, _ -> read.rewind());
+    rows.put("get-etcd", onEtcd(get));
+    rows.put("put-etcd", onEtcd(put));
+    rows.put("cluster-put-leader-etcd", ThreeServers.throughEtcd(true, put));
+    rows.put("cluster-put-follower-etcd", ThreeServers.throughEtcd(false, put));
+    rows.put("cluster-get-follower-etcd", ThreeServers.throughEtcd(false, get));
+    return rows;
+  }
+
+  private static Workload onEtcd(Throughput throughput) {
+    return setting -> {
+      try (ServerProcess server = ServerProcess.etcd()) {
+        Client.awaitOk(server, Requests.etcdPut("bench/first").with(0));
+        return throughput.measure(setting, server, List.of(server));
+      }
+    };
   }
 
   private static Throughput reads(String path) {

@@ -47,15 +47,25 @@ final class Requests {
 
   /// Writes a value of 100 bytes through the HTTP gateway of etcd.
   static Numbered etcdPut(String key) {
-    String encoded = Base64.getEncoder().encodeToString(key.getBytes(ISO_8859_1));
     return withBody(
-        "POST", "/v3/kv/put", "{\"key\":\"" + encoded + "\",\"value\":\"" + base64Value() + "\"}");
+        "POST",
+        "/v3/kv/put",
+        "{\"key\":\"" + base64(key) + "\",\"value\":\"" + base64Value() + "\"}");
+  }
+
+  /// Reads a key through the HTTP gateway of etcd; the read is linearizable.
+  static ByteBuffer etcdGet(String key) {
+    return bytes(text("POST", "/v3/kv/range", "{\"key\":\"" + base64(key) + "\"}"));
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(ISO_8859_1));
   }
 
   /// In base64, groups of 4 characters can be replaced independently.
   private static String base64Value() {
     String rest = "v".repeat(VALUE_BYTES - NUMBER.length() / 4 * 3);
-    return NUMBER + Base64.getEncoder().encodeToString(rest.getBytes(ISO_8859_1));
+    return NUMBER + base64(rest);
   }
 
   /// A write with this body, in which [#NUMBER] is replaced by a number.

@@ -38,11 +38,13 @@ record Security(int tokens, boolean https) {
     }
   }
 
-  private void createTokens(ServerProcess server) throws IOException {
+  /// Creates the policy and the tokens.
+  void createTokens(ServerProcess server) throws IOException {
     String rules = RULES.replace("\"", "\\\"").replace("\n", "\\n");
     String policy = "{\"Name\":\"bench\",\"Rules\":\"" + rules + "\"}";
+    // A new cluster of Consul refuses policies for a moment.
+    Client.awaitOk(server, Requests.withBody("/v1/acl/policy", policy).with(0));
     try (Client client = Client.connect(server.http())) {
-      client.sendOk(Requests.withBody("/v1/acl/policy", policy).with(0));
       for (int i = 0; i < tokens; i++) {
         String token = "{\"SecretID\":\"" + secret(i) + "\",\"Policies\":[{\"Name\":\"bench\"}]}";
         client.sendOk(Requests.withBody("/v1/acl/token", token).with(0));

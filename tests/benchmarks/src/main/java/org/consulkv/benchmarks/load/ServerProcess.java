@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.testkit.machine.FreePort;
+import org.jspecify.annotations.Nullable;
 
 /// An agent that was started for a measurement, and its resource usage according to Linux.
 ///
@@ -32,6 +33,13 @@ final class ServerProcess implements AutoCloseable {
 
   private static final String DURABLE =
       "\"server\": true, \"data_dir\": \"DATA\", \"performance\": {\"raft_multiplier\": 1}, ";
+
+  /// Denies by default. Requests without a token, which prepare the measurement, use a management
+  /// token.
+  private static final String ACL =
+      """
+      "acl": {"enabled": true, "default_policy": "deny", "tokens": {"master": "root", "default": "root"}},
+      """;
 
   /// The system would offer a port again until its agent has started.
   private static final Set<Integer> ASSIGNED_PORTS = ConcurrentHashMap.newKeySet();
@@ -91,21 +99,34 @@ final class ServerProcess implements AutoCloseable {
     return of(consul, DURABLE + "\"bootstrap_expect\": 1, " + telemetry, freePort());
   }
 
-  /// A durable server that denies by default. Requests without a token, which prepare the
-  /// measurement, use a management token.
+  /// A durable server with access control.
   static ServerProcess secured(Path consul, boolean https) throws IOException {
-    String acl =
-        """
-        "bootstrap_expect": 1,
-        "acl": {"enabled": true, "default_policy": "deny", "tokens": {"master": "root", "default": "root"}},
-        """;
-    return of(consul, DURABLE + acl, freePort(), https);
+    String settings = DURABLE + "\"bootstrap_expect\": 1, " + ACL;
+    return of(consul, settings, freePort(), https ? Certificates.create(consul) : null);
   }
 
   /// A server of a cluster on the loopback address.
   ///
   /// @param lanPorts gossip ports of all servers, its own first
   static ServerProcess member(Path consul, List<Integer> lanPorts, String settings)
+      throws IOException {
+    return member(consul, lanPorts, settings, null);
+  }
+
+  /// A server of a cluster with access control, HTTPS, mutual TLS between servers and encrypted
+  /// gossip.
+  static ServerProcess securedMember(Path consul, List<Integer> lanPorts, Certificates tls)
+      throws IOException {
+    String settings =
+        """
+        "verify_incoming_rpc": true, "verify_outgoing": true, "verify_server_hostname": true,
+        "encrypt": "YmVuY2htYXJrLWJlbmNobWFyay1iZW5jaG1hcmstYmU=",
+        """;
+    return member(consul, lanPorts, ACL + settings, tls);
+  }
+
+  private static ServerProcess member(
+      Path consul, List<Integer> lanPorts, String settings, @Nullable Certificates tls)
       throws IOException {
     String join =
         lanPorts.stream()
@@ -122,7 +143,8 @@ final class ServerProcess implements AutoCloseable {
                 lanPorts.getFirst(),
                 lanPorts.size(),
                 join),
-        lanPorts.getFirst());
+        lanPorts.getFirst(),
+        tls);
   }
 
   /// A client agent that joins a server.
@@ -142,7 +164,7 @@ final class ServerProcess implements AutoCloseable {
                 + "\"], ";
     String settings = role + "\"node_name\": \"n" + lanPort + "\", \"log_level\": \"info\", ";
     // A starved agent binds late. By then, a connection may have taken an ephemeral port.
-    return of(consul, settings, lanPort, false, FreePort::next);
+    return of(consul, settings, lanPort, null, FreePort::next);
   }
 
   /// A server of etcd from the `PATH`, which syncs writes like [#durable].
@@ -173,12 +195,12 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private static ServerProcess of(Path consul, String server, int lanPort) throws IOException {
-    return of(consul, server, lanPort, false);
+    return of(consul, server, lanPort, null);
   }
 
-  private static ServerProcess of(Path consul, String server, int lanPort, boolean https)
-      throws IOException {
-    return of(consul, server, lanPort, https, ServerProcess::freePort);
+  private static ServerProcess of(
+      Path consul, String server, int lanPort, @Nullable Certificates tls) throws IOException {
+    return of(consul, server, lanPort, tls, ServerProcess::freePort);
   }
 
   private interface Ports {
@@ -187,10 +209,11 @@ final class ServerProcess implements AutoCloseable {
 
   /// @param server settings that make it a server with a data directory; empty for `-dev`
   private static ServerProcess of(
-      Path consul, String server, int lanPort, boolean https, Ports ports) throws IOException {
+      Path consul, String server, int lanPort, @Nullable Certificates tls, Ports ports)
+      throws IOException {
     Path folder = Files.createTempDirectory("consul-benchmark");
     int port = ports.next();
-    int httpsPort = https ? ports.next() : -1;
+    int httpsPort = tls == null ? -1 : ports.next();
     int dnsPort = ports.next();
     int serverPort = ports.next();
     Path file = folder.resolve("agent.json");
@@ -203,7 +226,7 @@ final class ServerProcess implements AutoCloseable {
                 + " \"server\": %d, \"serf_lan\": %d, \"serf_wan\": %d}%s}",
             server.replace("DATA", folder.resolve("data").toString())
                 + (server.contains("\"log_level\"") ? "" : "\"log_level\": \"warn\", ")
-                + (https ? createCertificate(consul, folder) : ""),
+                + (tls == null ? "" : tls.writeTo(folder)),
             port,
             httpsPort,
             dnsPort,
@@ -221,18 +244,6 @@ final class ServerProcess implements AutoCloseable {
     }
     return new ServerProcess(
         consul, arguments, folder, port, httpsPort, dnsPort, serverPort, lanPort);
-  }
-
-  /// Returns the settings that name the new files.
-  private static String createCertificate(Path consul, Path folder) throws IOException {
-    for (List<String> command :
-        List.of(List.of("tls", "ca", "create"), List.of("tls", "cert", "create", "-server"))) {
-      if (start(consul, command, folder).onExit().join().exitValue() != 0) {
-        throw new IOException("cannot create certificates; see " + folder.resolve("agent.log"));
-      }
-    }
-    Path name = folder.resolve("dc1-server-consul-0");
-    return "\"cert_file\": \"" + name + ".pem\", \"key_file\": \"" + name + "-key.pem\", ";
   }
 
   private static Process start(Path consul, List<String> arguments, Path folder)
@@ -259,7 +270,7 @@ final class ServerProcess implements AutoCloseable {
 
   /// The authority that signed the certificate of [#https].
   Path caFile() {
-    return folder.resolve("consul-agent-ca.pem");
+    return folder.resolve(Certificates.AUTHORITY);
   }
 
   /// Address of the server as in `/v1/status/leader`.

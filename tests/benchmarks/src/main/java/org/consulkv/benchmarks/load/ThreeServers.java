@@ -65,6 +65,20 @@ record ThreeServers(List<ServerProcess> all) implements AutoCloseable {
     };
   }
 
+  /// The same with access control, HTTPS and TLS between the servers.
+  static Workload securedThrough(Choice choice, Throughput workload) {
+    Workload secured =
+        setting -> {
+          Certificates tls = Certificates.create(setting.consul());
+          Launcher launcher = ports -> ServerProcess.securedMember(setting.consul(), ports, tls);
+          try (ThreeServers servers = start(launcher, Requests.put("bench/first"))) {
+            setting.security().createTokens(choice.of(servers));
+            return workload.measure(setting, choice.of(servers), servers.all());
+          }
+        };
+    return secured.with(Security.HTTPS);
+  }
+
   /// Runs a workload through the leader or a follower of three members of etcd.
   static Workload throughEtcd(boolean leader, Throughput workload) {
     return setting -> {

@@ -6,12 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 
-/// 64 connections, each of which sends the next request when the previous one was answered.
+/// 64 connections, or as many as the property `clients` says, each of which sends the next request
+/// when the previous one was answered.
 ///
 /// @param preparation sends requests before the measurement
 /// @param requests creates the requests
 record Throughput(Preparation preparation, RequestSource requests) implements Workload {
-  private static final int CONNECTIONS = 64;
+  private static final int CONNECTIONS = Integer.getInteger("clients", 64);
 
   interface Preparation {
     void prepare(Client client) throws IOException;
