@@ -40,8 +40,9 @@ public final class KvMaintenance {
   /// Limits the rate of commands while keys expire one after the other.
   private static final Duration MIN_INTERVAL = Duration.ofMillis(25);
 
-  /// Rows that one command removes. Other writes wait for at most one such command.
-  private static final int BATCH = 200;
+  /// Rows that one command removes. Other writes wait for at most one such command. Applying it
+  /// takes longer than syncing it, so that the rate does not depend on the latency of the log.
+  private static final int BATCH = 2000;
 
   private final CommandProposer writes;
   private final Supplier<Snapshot> state;

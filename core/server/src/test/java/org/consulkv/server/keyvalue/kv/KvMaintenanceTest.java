@@ -128,11 +128,11 @@ class KvMaintenanceTest {
 
   @Test
   void deletesManyKeysInSmallCommandsAndThenWritesNothing() {
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < 10_000; i++) {
       put("k" + i, Duration.ofSeconds(1));
     }
     node.time.advance(Duration.ofMillis(999));
-    assertThat(node.store.keys()).isEqualTo(1_000);
+    assertThat(node.store.keys()).isEqualTo(10_000);
     long index = node.store.snapshot().index();
     node.time.advance(Duration.ofMillis(1));
     assertThat(node.store.keys()).isZero();
