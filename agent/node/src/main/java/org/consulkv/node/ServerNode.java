@@ -132,6 +132,7 @@ final class ServerNode implements AutoCloseable {
         });
     ServerPort.requireFree(bind, number);
     Store store = new Store(HeapShare.CHANGE_LOG.bytes(), WorkerThreads.of("state-settle", 1));
+    store.applyLargeCommandsOn(WorkerThreads.of("state-large", 1));
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
     rpcMethods.setStarting(true);

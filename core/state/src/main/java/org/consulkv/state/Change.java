@@ -3,7 +3,7 @@ package org.consulkv.state;
 import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// One row that a command added, changed or removed; or the removal of a large [tree][#isTree].
+/// One row that a command added, changed or removed; or the changes of a large [tree][#isTree].
 ///
 /// @param index the index of that command
 /// @param key the row's primary key
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 public record Change(
     long index, Table<?> table, Bytes key, @Nullable Object before, @Nullable Object after) {
 
-  /// Whether all rows whose primary key starts with [#key] were removed. They are too many to be
-  /// listed, so `before` and `after` are null.
+  /// Whether rows whose primary key starts with [#key] were removed or changed. They are too many
+  /// to be listed, so `before` and `after` are null.
   public boolean isTree() {
     return before == null && after == null;
   }

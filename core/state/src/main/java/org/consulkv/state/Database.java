@@ -2,8 +2,11 @@ package org.consulkv.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.Invariant;
 
 /// Holds the current snapshot of some tables, and replaces it by the results of transactions.
 ///
@@ -11,7 +14,7 @@ import java.util.function.BiConsumer;
 /// the background: its watches are fired, and its rows are subtracted from the memory and the
 /// checksum (ADR 0467).
 ///
-/// Threading: [#begin] and [#publish] are called by the apply thread only; the rest by any thread.
+/// Threading: transactions and reservations begin and end one at a time; the rest is thread-safe.
 /// The totals are changed under this object's lock.
 public final class Database {
   private final ChecksumHistory checksums = new ChecksumHistory();
@@ -29,7 +32,7 @@ public final class Database {
   /// The last state that is part of the totals.
   private Snapshot counted;
 
-  /// The number of transactions whose trees are not settled.
+  /// The number of reservations, and of transactions with trees, that are not settled.
   private int unsettled;
 
   /// How often the whole state was replaced.
@@ -98,12 +101,76 @@ public final class Database {
     beforeVisible.accept(next, large);
     current = next;
     List<Runnable> watches = new ArrayList<>();
-    txn.fireWatches(large.isEmpty() || txn.replaced() ? Runnable::run : watches::add);
+    // The end of a reservation reopens nodes, which must not be closed afterwards.
+    boolean atOnce = large.isEmpty() || txn.replaced() || next.reservation() != null;
+    txn.fireWatches(atOnce ? Runnable::run : watches::add);
     count(next, txn.replaced(), txn.hashDifference(), txn.bytesDifference(), !large.isEmpty());
     if (!large.isEmpty()) {
       long restoresBefore = restores;
-      background.execute(() -> settle(watches, large, restoresBefore));
+      background.execute(() -> settle(watches, large, List.of(), restoresBefore));
     }
+  }
+
+  /// Starts a transaction from which on all states are provisional, until [#endReservation].
+  public synchronized Transaction beginReservation(Reservation reservation) {
+    unsettled++;
+    Transaction txn = begin();
+    txn.reserve(reservation);
+    return txn;
+  }
+
+  /// Replaces the provisional state by the exact one with the same index.
+  ///
+  /// @param differences receives for each changed table the rows that it loses and gains
+  /// @return the work that fires the watches and corrects the totals, for any thread
+  public Runnable endReservation(
+      Snapshot exact, BiConsumer<RemovedTree<?>, RemovedTree<?>> differences) {
+    Snapshot provisional = current;
+    Reservation reservation = Objects.requireNonNull(provisional.reservation());
+    Invariant.check(
+        exact.index() == provisional.index(),
+        "the exact state has index %d instead of %d",
+        exact.index(),
+        provisional.index());
+    List<Runnable> watches = new ArrayList<>();
+    List<RemovedTree<?>> lost = new ArrayList<>();
+    List<RemovedTree<?>> gained = new ArrayList<>();
+    long addedHash = 0;
+    for (Table<?> table : exact.schema().tables()) {
+      for (Index<?, ?> index : table.indexes()) {
+        watches.add(moveWatches(index, reservation.before(), provisional, exact));
+      }
+      lost.add(rowsOnlyIn(provisional, exact, table));
+      gained.add(rowsOnlyIn(exact, provisional, table));
+      differences.accept(lost.getLast(), gained.getLast());
+      addedHash +=
+          RowHasher.lastIndex(table, exact.lastIndex(table))
+              - RowHasher.lastIndex(table, provisional.lastIndex(table));
+    }
+    current = exact;
+    for (Table<?> table : exact.schema().tables()) {
+      if (exact.lastIndex(table) >= reservation.index()
+          || provisional.lastIndex(table) >= reservation.index()) {
+        table.indexes().forEach(index -> exact.tree(index).fireMissingKeys());
+      }
+    }
+    count(exact, false, addedHash, 0, false);
+    reservation.end();
+    long restoresBefore = restores;
+    return () -> settle(watches, lost, gained, restoresBefore);
+  }
+
+  /// Prepares the exact tree for watches, and returns the work that fires the provisional ones.
+  private static <T> Runnable moveWatches(
+      Index<T, ?> index, Snapshot before, Snapshot provisional, Snapshot exact) {
+    before.tree(index).without(provisional.tree(index)).reopenIn(exact.tree(index));
+    return provisional.tree(index).without(exact.tree(index))::fireWatches;
+  }
+
+  private static <T> RemovedTree<T> rowsOnlyIn(Snapshot state, Snapshot other, Table<T> table) {
+    Index<T, ?> primary = table.indexes().getFirst();
+    return new RemovedTree<>(
+        state.index(), table, Bytes.EMPTY, state.tree(primary).without(other.tree(primary)));
   }
 
   private synchronized void count(
@@ -120,14 +187,29 @@ public final class Database {
     reportIfSettled();
   }
 
-  private void settle(List<Runnable> watches, List<RemovedTree<?>> trees, long restoresBefore) {
+  private void settle(
+      List<Runnable> watches,
+      List<RemovedTree<?>> lost,
+      List<RemovedTree<?>> gained,
+      long restoresBefore) {
     watches.forEach(Runnable::run);
-    List<RemovedTree.Totals> removed = trees.stream().map(RemovedTree::measure).toList();
+    long addedHash = 0;
+    long addedBytes = 0;
+    for (RemovedTree<?> tree : lost) {
+      RemovedTree.Totals totals = tree.measure();
+      addedHash -= totals.hash();
+      addedBytes -= totals.bytes();
+    }
+    for (RemovedTree<?> tree : gained) {
+      RemovedTree.Totals totals = tree.measure();
+      addedHash += totals.hash();
+      addedBytes += totals.bytes();
+    }
     synchronized (this) {
       if (restores == restoresBefore) {
-        hash -= removed.stream().mapToLong(RemovedTree.Totals::hash).sum();
+        hash += addedHash;
         long before = bytes;
-        bytes = before - removed.stream().mapToLong(RemovedTree.Totals::bytes).sum();
+        bytes = before + addedBytes;
       }
       unsettled--;
       reportIfSettled();

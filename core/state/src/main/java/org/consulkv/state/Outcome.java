@@ -1,5 +1,7 @@
 package org.consulkv.state;
 
+import java.util.function.Consumer;
+
 /// The result of applying a command. Each capability has a sealed interface of outcomes that
 /// extends this one.
 public interface Outcome {
@@ -11,6 +13,12 @@ public interface Outcome {
 
   /// The command is of a kind that this release does not know and may skip.
   record Ignored(int kind) implements Outcome {}
+
+  /// The command is being applied in the background, where it gets its actual outcome.
+  interface Pending extends Outcome {
+    /// Passes the outcome to the action, on any thread, when the effect is visible and settled.
+    void whenDone(Consumer<Outcome> action);
+  }
 
   /// The state has the requested version or a later one.
   record VersionRaised() implements Outcome {}

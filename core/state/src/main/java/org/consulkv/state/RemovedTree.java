@@ -4,7 +4,8 @@ import java.util.Iterator;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 
-/// The rows below a prefix that one command has detached from a table.
+/// The rows below a prefix that one command has detached from a table, or those in which a
+/// provisional and an exact state differ.
 ///
 /// Threading: confined to the apply thread, which may hand it over to be measured.
 public final class RemovedTree<T> {

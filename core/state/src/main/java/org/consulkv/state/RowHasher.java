@@ -11,6 +11,7 @@ import org.consulkv.state.codec.MessageWriter;
 /// Threading: confined to one thread.
 public final class RowHasher {
   private final CRC32C crc = new CRC32C();
+  private final MessageWriter out = new MessageWriter();
 
   RowHasher() {}
 
@@ -18,10 +19,14 @@ public final class RowHasher {
     return mix(table.name().hashCode(), table.hash(row, this));
   }
 
+  static long lastIndex(Table<?> table, long lastIndex) {
+    return lastIndex == 0 ? 0 : mix(table.name().hashCode(), lastIndex);
+  }
+
   /// Hashes a row's encoded form. The result does not change when the row is read from a snapshot,
   /// nor in a release that adds fields as long as they are not used.
   public <T> long encoded(MessageCodec<T> codec, T row) {
-    var out = new MessageWriter();
+    out.clear();
     codec.write(row, out);
     crc.reset();
     out.update(crc);

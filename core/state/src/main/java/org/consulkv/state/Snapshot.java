@@ -3,6 +3,7 @@ package org.consulkv.state;
 import java.util.List;
 import org.consulkv.state.radix.RadixTree;
 import org.consulkv.state.radix.RowMeter;
+import org.jspecify.annotations.Nullable;
 
 /// One immutable version of the whole state.
 ///
@@ -12,6 +13,7 @@ public final class Snapshot extends StateView {
   private final long index;
   private final long restoreIndex;
   private final TableState[] tables;
+  private final @Nullable Reservation reservation;
 
   /// Index of the empty store. Queries report at least 1, so the first change must have a greater
   /// index.
@@ -31,22 +33,28 @@ public final class Snapshot extends StateView {
     }
   }
 
-  Snapshot(Schema schema, int version, long index, long restoreIndex, TableState[] tables) {
-    this(schema, version, index, restoreIndex, tables, RowMeter.NONE);
-  }
-
-  private Snapshot(
+  Snapshot(
       Schema schema,
       int version,
       long index,
       long restoreIndex,
       TableState[] tables,
-      RowMeter meter) {
-    super(schema, meter);
+      @Nullable Reservation reservation) {
+    super(schema, RowMeter.NONE, null);
     this.version = version;
     this.index = index;
     this.restoreIndex = restoreIndex;
     this.tables = tables;
+    this.reservation = reservation;
+  }
+
+  private Snapshot(Snapshot state, RowMeter meter, @Nullable Reservation guard) {
+    super(state.schema(), meter, guard);
+    version = state.version;
+    index = state.index;
+    restoreIndex = state.restoreIndex;
+    tables = state.tables;
+    reservation = state.reservation;
   }
 
   /// The state before the first command.
@@ -55,12 +63,12 @@ public final class Snapshot extends StateView {
     for (int t = 0; t < tables.length; t++) {
       tables[t] = new TableState(0, emptyTrees(schema.tables().get(t)));
     }
-    return new Snapshot(schema, StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, tables);
+    return new Snapshot(schema, StateVersion.FIRST, FIRST_INDEX, FIRST_INDEX, tables, null);
   }
 
   /// A state for queries on other data, which use it only to count the rows that they visit.
   public static Snapshot withoutTables(long index) {
-    return new Snapshot(NO_TABLES, StateVersion.FIRST, index, FIRST_INDEX, new TableState[0]);
+    return new Snapshot(NO_TABLES, StateVersion.FIRST, index, FIRST_INDEX, new TableState[0], null);
   }
 
   private static <T> RadixTree<?>[] emptyTrees(Table<T> table) {
@@ -103,7 +111,23 @@ public final class Snapshot extends StateView {
 
   /// The same state, which counts the rows that are read from it.
   public Snapshot metered(RowMeter meter) {
-    return new Snapshot(schema(), version, index, restoreIndex, tables, meter);
+    return new Snapshot(this, meter, guard());
+  }
+
+  @Override
+  public @Nullable Reservation reservation() {
+    return reservation;
+  }
+
+  /// The same state, in which reading a reserved row throws [Reservation.Conflict]. Queries of
+  /// clients read only from such snapshots.
+  public Snapshot guarded() {
+    return reservation == null ? this : new Snapshot(this, meter(), reservation);
+  }
+
+  /// The state before the reservation, with the same meter; this one if it is not provisional.
+  public Snapshot lastExact() {
+    return reservation == null ? this : reservation.before().metered(meter());
   }
 
   /// Returns an object that is replaced whenever the table changes. Compare it by identity to find

@@ -29,6 +29,7 @@ public final class Transaction extends StateView {
   private int commandStart;
 
   private @Nullable Object scratch;
+  private @Nullable Reservation reservation;
 
   private long timeMillis;
   private int version;
@@ -41,13 +42,19 @@ public final class Transaction extends StateView {
   private long hash;
 
   Transaction(Snapshot base, RowHasher hasher) {
-    super(base.schema(), RowMeter.NONE);
+    super(base.schema(), RowMeter.NONE, null);
+    reservation = base.reservation();
     this.base = base;
     this.hasher = hasher;
     tables = new TableEdit<?>[schema().tables().size()];
     version = base.version();
     index = base.index();
     restoreIndex = base.restoreIndex();
+  }
+
+  /// Starts a transaction that is never published, on any thread. [#frozen] returns its result.
+  public static Transaction unpublished(Snapshot base) {
+    return new Transaction(base, new RowHasher());
   }
 
   /// A state of the transaction to which [#rollback] can return.
@@ -135,6 +142,16 @@ public final class Transaction extends StateView {
     changes.add(new Change(index, table, primaryKey, before, row));
   }
 
+  /// Makes the state provisional from this transaction on.
+  void reserve(Reservation reserved) {
+    reservation = reserved;
+  }
+
+  @Override
+  public @Nullable Reservation reservation() {
+    return reservation;
+  }
+
   /// Advances the table's index although no row changed.
   public void touch(Table<?> table) {
     editOf(table).lastIndex = index;
@@ -175,7 +192,7 @@ public final class Transaction extends StateView {
 
   @Override
   public Snapshot frozen() {
-    return new Snapshot(schema(), version, index, restoreIndex, tableStates());
+    return new Snapshot(schema(), version, index, restoreIndex, tableStates(), reservation);
   }
 
   private Snapshot.TableState[] tableStates() {
@@ -279,8 +296,7 @@ public final class Transaction extends StateView {
   }
 
   private long hash(int table, long lastIndex) {
-    int name = schema().tables().get(table).name().hashCode();
-    return lastIndex == 0 ? 0 : RowHasher.mix(name, lastIndex);
+    return RowHasher.lastIndex(schema().tables().get(table), lastIndex);
   }
 
   /// Fires the watches of everything that changed. Call it after the committed state was published.

@@ -87,6 +87,11 @@ public final class MessageWriter {
     }
   }
 
+  /// Starts an empty message in the same array.
+  public void clear() {
+    length = 0;
+  }
+
   public byte[] toByteArray() {
     return Arrays.copyOf(buffer, length);
   }

@@ -60,6 +60,22 @@ public final class HistoryQueries {
             .isPresent();
   }
 
+  /// Whether more changes than the limit are retained under a prefix since a point. False if the
+  /// point is unknown.
+  public static boolean hasMoreChanges(StateView view, Key prefix, HistoryPoint point, int limit) {
+    TreeScan<UndoRecord> log = view.everything(HistoryTables.LOG, WatchSet.NONE);
+    try {
+      log.skipTo(HistoryTables.indexKey(indexOf(view, point) + 1));
+    } catch (HistoryUnavailableException _) {
+      return false;
+    }
+    int count = 0;
+    for (UndoRecord next = log.next(); next != null && count <= limit; next = log.next()) {
+      count += next.key().encoded().startsWith(prefix.encoded()) ? 1 : 0;
+    }
+    return count > limit;
+  }
+
   /// The versions of a key, the newest first.
   public static List<Version> versions(StateView view, Key key, int limit) {
     requireEnabled(view);

@@ -29,10 +29,14 @@ public final class VersionedScan {
     this.view = view;
     this.index = index;
     entries = view.prefix(KvTable.ID, prefix.encoded(), WatchSet.NONE);
-    changes = view.prefix(HistoryTables.BY_KEY, HistoryTables.idsUnder(prefix), WatchSet.NONE);
-    gaps = view.prefix(Gap.ID, Gap.idOf(prefix), WatchSet.NONE);
+    boolean isPast = index < view.index();
+    changes =
+        isPast
+            ? view.prefix(HistoryTables.BY_KEY, HistoryTables.idsUnder(prefix), WatchSet.NONE)
+            : TreeScan.empty();
+    gaps = isPast ? view.prefix(Gap.ID, Gap.idOf(prefix), WatchSet.NONE) : TreeScan.empty();
     nextEntry = entries.next();
-    if (index < view.index()) {
+    if (isPast) {
       HistoryQueries.requireRetained(view, index);
       if (Gap.hidesUnknownKeys(view, prefix, index)) {
         throw new HistoryUnavailableException(HistoryUnavailableException.Reason.NOT_RETAINED);

@@ -51,19 +51,27 @@ public final class SyncApply {
     return new Outcome.Failed("the staged parts of the sync were removed");
   }
 
+  /// The staged edits of a sync, followed by those of its last command.
+  public static List<Edit> editsOf(StateView view, SyncCommand.Commit commit) {
+    List<Edit> edits = new ArrayList<>();
+    if (isStaged(view, commit.upload())) {
+      view.rows(SyncTable.TABLE).forEach(part -> edits.addAll(part.edits()));
+    }
+    edits.addAll(commit.edits());
+    return edits;
+  }
+
   private static Outcome commit(Transaction txn, SyncCommand.Commit commit) {
-    List<Part> parts =
-        isStaged(txn, commit.upload()) ? txn.rows(SyncTable.TABLE).toList() : List.of();
+    long parts = isStaged(txn, commit.upload()) ? txn.rows(SyncTable.TABLE).count() : 0;
+    List<Edit> edits = editsOf(txn, commit);
     discard(txn, commit.upload());
-    if (parts.size() != commit.parts()) {
+    if (parts != commit.parts()) {
       return missingParts();
     }
     if (commit.compares() && mayHaveChanged(txn, commit.prefix(), commit.expectedIndex())) {
       return new KvOutcome.Refused(KvOutcome.Reason.STALE_INDEX);
     }
-    List<Edit> edits = new ArrayList<>();
-    parts.forEach(part -> edits.addAll(part.edits()));
-    edits.addAll(commit.edits());
+
     int written = 0;
     int deleted = 0;
     for (Edit edit : edits) {

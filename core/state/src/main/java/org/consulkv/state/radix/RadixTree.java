@@ -103,6 +103,18 @@ public final class RadixTree<V> {
     return top == null ? 0 : ((InnerNode<?>) top).lastIndex;
   }
 
+  /// The part of this version that another version of the same tree does not share.
+  public TreeDifference<V> without(RadixTree<V> other) {
+    return new TreeDifference<>(this, other);
+  }
+
+  /// Fires the watches of all missing keys, after this version became visible without a transaction
+  /// that lists the created ones.
+  public void fireMissingKeys() {
+    missing.publish(this);
+    missing.fireAll();
+  }
+
   /// Starts a transaction. Its changes become visible with its commit.
   public RadixTxn<V> edit() {
     return new RadixTxn<>(this);

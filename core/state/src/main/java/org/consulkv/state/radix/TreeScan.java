@@ -26,6 +26,10 @@ public final class TreeScan<V> {
     }
   }
 
+  public static <V> TreeScan<V> empty() {
+    return new TreeScan<>(null);
+  }
+
   /// Counts each further step, and returns this scan.
   public TreeScan<V> countedBy(RowMeter rows) {
     meter = rows;

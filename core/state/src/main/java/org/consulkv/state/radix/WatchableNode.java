@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /// A node of a tree with a linked list of watches. The list is created with the first watch and
-/// closed permanently when the node is replaced.
+/// closed when the node is replaced.
 ///
 /// Threading: thread-safe without locks; closed by the writer after the change became visible. No
 /// watch is missed, because a reader adds its watch first and then reads the flag, while the writer
@@ -76,6 +76,11 @@ abstract class WatchableNode implements WatchPoint {
         e.watch().fire();
       }
     }
+  }
+
+  /// Accepts watches again, because the node is part of the current tree after all.
+  void reopen() {
+    closed = false;
   }
 
   /// Length of the list, including watches that have ended.

@@ -1,5 +1,6 @@
 package org.consulkv.state.store;
 
+import org.consulkv.state.Reservation;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvTable;
@@ -26,6 +27,14 @@ public final class PrefixWatch {
     this.action = action;
     quietIndex = snapshot.index();
     WatchSet watches = new WatchSet();
+    Reservation reservation = store.snapshot().reservation();
+    if (reservation != null
+        && reservation.overlaps(prefix.encoded())
+        && snapshot.index() == reservation.before().index()) {
+      reservation.watchEnd(watches); // no later change can be reported before the reserved ones
+      watch = watches.onChange(action);
+      return;
+    }
     var _ = snapshot.prefix(KvTable.ID, prefix.encoded(), watches);
     watch = watches.onChange(this::fire);
     // A key that was created and deleted since the snapshot has left no trace in the tree.

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.state.Change;
@@ -16,29 +19,27 @@ import org.consulkv.state.Database;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.RemovedTree;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Stamp;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.Transaction;
 import org.consulkv.state.catalog.CatalogDigests;
 import org.consulkv.state.codec.TextPool;
-import org.consulkv.state.history.HistoryApply;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryUsage;
 import org.consulkv.state.kv.ChangeLog;
-import org.consulkv.state.kv.ExpiryApply;
 import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.KvTable;
-import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.restore.CopyGuard;
-import org.consulkv.state.restore.RestoreOutcome;
 import org.consulkv.state.restore.UploadDecoder;
+import org.jspecify.annotations.Nullable;
 
 /// The state of a server: applies commands and provides snapshots. Its index counts commands: each
 /// applied command takes the next index, except [Command.RaiseVersion].
 ///
-/// Threading: [#apply], [#capture] and [#restore] are called by the log's apply thread only;
-/// [#snapshot], [#changes] and [#checksums] by any thread.
+/// A large rollback or sync is applied by a [BackgroundApply], and snapshots are provisional until
+/// it ends.
+///
+/// Threading: [#apply] and [#restore] are called by the log's apply thread only; the rest by any
+/// thread. `lock` separates them from the end of a [BackgroundApply].
 public final class Store implements StateMachine<Outcome> {
   private static final int DEFAULT_CHANGE_LIMIT = 65_536;
 
@@ -48,6 +49,16 @@ public final class Store implements StateMachine<Outcome> {
   /// the memory of an entry is that of its largest command, not that of all.
   private static final int MAX_PENDING_CHANGES = 16_384;
 
+  /// A command counts as large if it may change more keys than this part of the change log holds.
+  private static final int LARGE_COMMAND_DIVISOR = 4;
+
+  /// The commands that pass a large one may use this part of the state's memory, and at least as
+  /// much as the change log.
+  private static final int BACKLOG_DIVISOR = 8;
+
+  private final Lock lock = new ReentrantLock();
+  private final int largeKeys;
+  private final long changeLimitBytes;
   private final ChangeLog changes;
   private final Database database;
   private final HistoryUsage historyUsage = new HistoryUsage();
@@ -58,6 +69,12 @@ public final class Store implements StateMachine<Outcome> {
 
   /// Replaced by a restore, so that trees from before it are not subtracted.
   private volatile AtomicLong keys = new AtomicLong();
+
+  /// Null if large commands are applied like all others.
+  private volatile @Nullable Executor largeCommands;
+
+  /// Null unless the state is provisional.
+  private volatile @Nullable BackgroundApply running;
 
   private volatile Consumer<Change> observer = _ -> {};
   private volatile Consumer<RemovedTree<?>> treeObserver = _ -> {};
@@ -83,9 +100,20 @@ public final class Store implements StateMachine<Outcome> {
   public Store(int changeLimit, long changeLimitBytes, Executor background) {
     database = new Database(Tables.SCHEMA, changeLimit, background);
     changes = new ChangeLog(changeLimit, changeLimitBytes);
+    largeKeys = changeLimit / LARGE_COMMAND_DIVISOR;
+    this.changeLimitBytes = changeLimitBytes;
   }
 
-  /// The latest snapshot. It contains the effect of every acknowledged command.
+  /// Lets other commands continue during a large rollback or sync, whose outcome is then
+  /// [Outcome.Pending].
+  ///
+  /// @param executor runs one task at a time, on another thread than the caller's
+  public void applyLargeCommandsOn(Executor executor) {
+    largeCommands = executor;
+  }
+
+  /// The latest snapshot. It contains the effect of every acknowledged command, except in the rows
+  /// of its [reservation][Snapshot#reservation].
   public Snapshot snapshot() {
     return database.snapshot();
   }
@@ -98,7 +126,8 @@ public final class Store implements StateMachine<Outcome> {
 
   /// Approximate memory of all rows, including those of a snapshot that is being restored.
   public long bytes() {
-    return database.bytes() + upload.bytes();
+    BackgroundApply background = running;
+    return database.bytes() + upload.bytes() + (background == null ? 0 : background.bytes());
   }
 
   /// The number of entries in the key-value table.
@@ -135,7 +164,7 @@ public final class Store implements StateMachine<Outcome> {
   }
 
   /// Sets the observer of large removed trees, whose rows [#observe] does not report. It is called
-  /// on the apply thread, just before the removal becomes visible.
+  /// just before the removal becomes visible.
   public void observeTrees(Consumer<RemovedTree<?>> action) {
     treeObserver = action;
   }
@@ -148,22 +177,38 @@ public final class Store implements StateMachine<Outcome> {
 
   @Override
   public List<Outcome> apply(List<Bytes> commands) {
+    lock.lock();
+    try {
+      return applyInOrder(commands);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private List<Outcome> applyInOrder(List<Bytes> commands) {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     Transaction txn = database.begin();
     for (Bytes encoded : commands) {
+      LoggedCommand next = LoggedCommand.decode(encoded, texts);
       if (txn.pendingChanges() > MAX_PENDING_CHANGES) {
         publish(txn);
         txn = database.begin();
       }
-      long before = txn.index();
-      Outcome outcome = apply(txn, CommandCodec.decode(encoded, texts));
-      if (txn.index() > before
-          && txn.index() != txn.restoreIndex()
-          && CopyGuard.hasCopy(txn)
-          && !CommandCodec.isAutomatic(encoded)) {
-        CopyGuard.record(txn);
+      BackgroundApply background = running;
+      if (background != null && !background.accept(next)) {
+        publish(txn);
+        background.awaitEnd();
+        txn = database.begin();
       }
-      outcomes.add(outcome);
+      Executor executor = largeCommands;
+      KeyScope scope = KeyScope.of(next.command());
+      if (executor != null && scope != null && scope.isLarge(next.command(), txn, largeKeys)) {
+        publish(txn);
+        outcomes.add(start(next, scope, executor));
+        txn = database.begin();
+      } else {
+        outcomes.add(next.apply(txn, historyUsage, upload));
+      }
     }
     publish(txn);
     upload.clearIfAbandoned(txn.index());
@@ -175,45 +220,79 @@ public final class Store implements StateMachine<Outcome> {
     return outcomes;
   }
 
-  private Outcome apply(Transaction txn, Command command) {
-    return command instanceof Command.Stamped stamped
-        ? apply(txn, stamped.command(), stamped.stamp())
-        : apply(txn, command, Stamp.NONE);
+  private Outcome start(LoggedCommand large, KeyScope scope, Executor executor) {
+    Snapshot before = snapshot();
+    long limitBytes = Math.max(changeLimitBytes, bytes() / BACKLOG_DIVISOR);
+    var background = new BackgroundApply(large, scope, before, historyUsage, lock, limitBytes);
+    running = background;
+    Transaction txn = database.beginReservation(scope.reserve(before));
+    large.begin(txn);
+    resetStreams(scope, txn.index());
+    publish(txn);
+    executor.execute(() -> background.run(exact -> end(scope, exact)));
+    return background;
   }
 
-  private Outcome apply(Transaction txn, Command command, Stamp stamp) {
-    if (command instanceof Command.RaiseVersion raise) {
-      txn.raiseVersion(raise.version());
-      return new Outcome.VersionRaised();
-    }
-    txn.beginCommand(stamp);
-    Stamp.ClockReading clock = stamp.clock();
-    if (clock != null) {
-      ExpiryApply.advanceClock(txn, clock);
-    }
-    Outcome outcome = ProbeGuard.apply(txn, historyUsage, upload, command);
-    if (outcome instanceof RestoreOutcome.Restored) {
-      historyUsage.clear();
-    }
-    Command content = command instanceof AuthorizedCommand it ? it.command() : command;
-    String message = content instanceof SyncCommand.Commit commit ? commit.message() : "";
-    HistoryApply.record(txn, historyUsage, stamp, message);
-    return outcome;
+  private Runnable end(KeyScope scope, Snapshot exact) {
+    resetStreams(scope, exact.index()); // sessions may have released keys in the scope
+    AtomicLong count = keys;
+    Runnable settle =
+        database.endReservation(
+            exact,
+            (lost, gained) -> {
+              treeObserver.accept(lost);
+              if (lost.table() == KvTable.TABLE) {
+                lost.onMeasured(totals -> count.addAndGet(-totals.rows()));
+                gained.onMeasured(totals -> count.addAndGet(totals.rows()));
+              }
+            });
+    running = null;
+    return settle;
   }
 
+  private void resetStreams(KeyScope scope, long index) {
+    changes.append(new Change(index, KvTable.TABLE, scope.prefix().encoded(), null, null), 0);
+  }
+
+  /// Returns the state at the present index. If that is provisional, getting it blocks until it is
+  /// exact.
+  public Supplier<Snapshot> exactSnapshot() {
+    Snapshot latest = snapshot();
+    if (latest.reservation() == null) {
+      return () -> latest;
+    }
+    lock.lock();
+    try {
+      BackgroundApply background = running;
+      return background == null ? exactSnapshot() : background.exactState();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Writing the image waits for the [#exactSnapshot].
   @Override
   public SnapshotImage capture() {
-    Snapshot captured = snapshot();
-    return out -> StateImage.write(captured, out);
+    Supplier<Snapshot> captured = exactSnapshot();
+    return out -> StateImage.write(captured.get(), out);
   }
 
   @Override
   public void restore(InputStream in) throws IOException {
     upload.clear();
     StateImage image = StateImage.read(Tables.SCHEMA, in);
-    historyUsage.clear();
-    publish(database.begin(image));
-    loads.incrementAndGet();
+    lock.lock();
+    try {
+      BackgroundApply background = running;
+      if (background != null) {
+        background.awaitEnd();
+      }
+      historyUsage.clear();
+      publish(database.begin(image));
+      loads.incrementAndGet();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// A number that grows whenever the whole state is replaced. Caches need it because a repair can

@@ -13,6 +13,7 @@ import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.KvQueries;
+import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.txn.TxnApply.Step;
 import org.consulkv.state.txn.TxnOutcome.KvResult;
@@ -53,7 +54,10 @@ final class KvOperations {
       case GET -> entry.map(e -> Step.of(new KvResult(e))).orElseGet(() -> missing(op));
       case GET_OR_EMPTY ->
           Step.of(entry.<Result>map(KvResult::new).orElseGet(() -> new MissingKeyResult(op.key())));
-      case GET_TREE -> Step.of(new TxnOutcome.KvTree(view.frozen(), op.key(), false));
+      case GET_TREE -> {
+        view.requireFree(KvTable.ID, op.key().encoded());
+        yield Step.of(new TxnOutcome.KvTree(view.frozen(), op.key(), false));
+      }
       case CHECK_INDEX ->
           entry.map(e -> checkIndex(op, e)).orElseGet(() -> missing("failed to check index, ", op));
       case CHECK_SESSION ->

@@ -192,7 +192,7 @@ public final class SnapshotOperations {
       if (consul.isEmpty()) {
         return new Export(snapshots.save(), Map.of());
       }
-      Snapshot state = snapshots.store.snapshot();
+      Snapshot state = snapshots.store.exactSnapshot().get();
       consul.get().requireSupport(state);
       return new Export(
           snapshots.archive(

@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.blocking;
 
 import java.lang.ref.SoftReference;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.limits.caller.CallerId;
@@ -217,7 +218,7 @@ final class QueryGroup<R> {
     }
     Indexed<R> fresh = QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length);
     synchronized (this) {
-      if (!closed) {
+      if (!closed && snapshot.reservation() == null) {
         shared = new SoftReference<>(fresh);
         sharedIndex = snapshot.index();
       }
@@ -259,8 +260,7 @@ final class QueryGroup<R> {
     Indexed<R> result = evaluation.result();
     WaiterList<R> passed;
     synchronized (this) { // otherwise a waiter that joins in between would be missed
-      boolean keepsLate =
-          leastLateIndex < result.index() && engine.snapshot().index() != snapshot.index();
+      boolean keepsLate = leastLateIndex < result.index() && isOutdated(snapshot);
       passed = takePassed(result.index(), snapshot.restoreIndex(), keepsLate);
       if (passed != null && BlockingQueries.isLarge(evaluation)) {
         pause(evaluation);
@@ -274,6 +274,13 @@ final class QueryGroup<R> {
     for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
       ResultDelivery.of(engine, chain, result).start();
     }
+  }
+
+  /// The end of a reservation changes the state, but not its index.
+  private boolean isOutdated(Snapshot snapshot) {
+    Snapshot latest = engine.snapshot();
+    return latest.index() != snapshot.index()
+        || !Objects.equals(latest.reservation(), snapshot.reservation());
   }
 
   private synchronized Snapshot beginRefresh() {

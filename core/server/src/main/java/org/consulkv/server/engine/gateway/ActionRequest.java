@@ -8,6 +8,7 @@ import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /// The last stage of an [Action].
@@ -35,8 +36,19 @@ final class ActionRequest<R extends @Nullable Object> extends Request.Translated
         hasWaited && !action.isQuery() && freshness != null && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
                 .thenComposeAsync(action::run, Thread::startVirtualThread)
-            : action.run(context);
+            : runNow(context);
     var _ = outcome.whenComplete(this);
+  }
+
+  private CompletableFuture<R> runNow(Context context) {
+    try {
+      return action.run(context);
+    } catch (Reservation.Conflict conflict) {
+      if (needsResultOf(conflict.reservation())) {
+        throw conflict;
+      }
+      return action.run(gateway.engine().beforeReservation(context));
+    }
   }
 
   @Override
@@ -44,6 +56,8 @@ final class ActionRequest<R extends @Nullable Object> extends Request.Translated
     counters().addBusySince(startNanos);
     if (failure == null) {
       result.complete(value);
+    } else if (action.isQuery() && ReservationWait.causeOf(failure) != null) {
+      gateway.resume(this, failure);
     } else if (forward() != null && LogErrors.isNoLeader(failure)) {
       freshness = null; // the next leader may have a newer state
       gateway.resume(this, failure);

@@ -22,6 +22,7 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the requests of all front ends through the same stages, in the same order: see [#serve]. A
@@ -290,8 +291,17 @@ public final class Gateway {
     });
   }
 
-  /// Reports a failure without effect, unless a later or another leader may help.
+  /// Reports a failure without effect, unless a later or another leader, or the end of a
+  /// reservation, may help.
   private void fail(Request request, RuntimeException failure) {
+    Reservation reservation = ReservationWait.causeOf(failure);
+    if (reservation != null) {
+      request.hasWaited = true;
+      AsyncErrors.whenDone(
+          ReservationWait.start(reservation, engine().timers()),
+          (_, timeout) -> resume(request, timeout));
+      return;
+    }
     if (failure instanceof ApiException error && routing.reroutes(request, error, this)) {
       return;
     }

@@ -23,6 +23,7 @@ import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Reservation;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class ReadRequest<T, R> extends Request.Translated {
   private final ResultEncoder<T, R> encoder;
   private final Reader<R> reader;
   private boolean blocks;
+
+  /// The index of the reservation for which the read has to wait if it needs its rows, or 0.
+  private long reservedIndex;
 
   ReadRequest(
       Gateway gateway,
@@ -62,7 +66,9 @@ final class ReadRequest<T, R> extends Request.Translated {
 
   private void start(Context context) {
     Engine engine = gateway.engine();
-    BlockingQuery<R> query = engine.query(context.caller(), read, encoder);
+    Reservation reservation = engine.reads().uncheckedSnapshot().reservation();
+    reservedIndex = reservation != null && needsResultOf(reservation) ? reservation.index() : 0;
+    BlockingQuery<R> query = engine.query(context.caller(), read, encoder, reservedIndex);
     if (blocks) {
       var wait = new Wait<>(this, context.caller());
       wait.start(engine.blocking().ask(query, options.queryBytes(), options.index(), wait), this);
@@ -105,7 +111,8 @@ final class ReadRequest<T, R> extends Request.Translated {
   }
 
   /// Waits for a result, which it passes on only if the caller's permissions are still the same.
-  /// There may be very many, so it keeps its request only if these can change.
+  /// There may be very many, so it keeps its request only if these can change, or if it may have to
+  /// wait for a reservation.
   ///
   /// Threading: thread-safe; guarded by its own lock, which is not held while the reader is called.
   private static final class Wait<R> implements Waiter<R>, ParkedQuery, Runnable {
@@ -138,7 +145,7 @@ final class ReadRequest<T, R> extends Request.Translated {
       freshness = Objects.requireNonNull(request.freshness);
       boolean isAclDisabled =
           caller.accessor().isEmpty() && caller.authorizer().equals(Authorizer.UNRESTRICTED);
-      this.request = isAclDisabled ? null : request;
+      this.request = isAclDisabled && request.reservedIndex == 0 ? null : request;
       this.caller = isAclDisabled ? null : caller;
     }
 
@@ -215,12 +222,18 @@ final class ReadRequest<T, R> extends Request.Translated {
 
     @Override
     public void fail(RuntimeException failure) {
-      if (end()) {
-        if (CallerLoad.isRefusal(failure)) {
-          counters.countRefusal();
-        }
-        reader.fail(failure);
+      if (!end()) {
+        return;
       }
+      if (request != null && ReservationWait.causeOf(failure) != null) {
+        request.mayBeForwarded = false;
+        request.gateway.resume(request, failure);
+        return;
+      }
+      if (CallerLoad.isRefusal(failure)) {
+        counters.countRefusal();
+      }
+      reader.fail(failure);
     }
 
     @Override

@@ -7,6 +7,7 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /// One passage through the stages of the [Gateway].
@@ -77,6 +78,12 @@ abstract sealed class Request {
     final void passed(Freshness barrier) {
       freshness = barrier;
       envelope.freshness = barrier;
+    }
+
+    /// Whether the state before a reservation is too old for this query. Another server may have
+    /// shown the result of its command already.
+    final boolean needsResultOf(Reservation reservation) {
+      return freshness == Freshness.CURRENT || options.minIndex() >= reservation.index();
     }
 
     /// Those of the caller, once the request has been counted.

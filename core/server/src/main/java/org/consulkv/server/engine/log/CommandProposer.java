@@ -193,7 +193,8 @@ public final class CommandProposer {
       Command command, CallerId caller, Bytes encoded, LeaderRetry wait) {
     int cost = CommandCost.of(command, snapshots.get());
     CallerId share = CommandCost.isEssential(command) ? caller.reserve() : caller;
-    Supplier<CompletableFuture<Outcome>> proposal = () -> queue.propose(share, cost, encoded);
+    Supplier<CompletableFuture<Outcome>> proposal =
+        () -> queue.propose(share, cost, command, encoded);
     return upgrade.isRequiredFor(command)
         ? requireStateVersion(command.requiredVersion())
             .thenCompose(_ -> wait.call(share, proposal))

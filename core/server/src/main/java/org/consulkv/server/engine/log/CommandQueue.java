@@ -3,6 +3,7 @@ package org.consulkv.server.engine.log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
@@ -11,7 +12,10 @@ import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.Overload;
+import org.consulkv.state.Command;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.store.KeyScope;
+import org.jspecify.annotations.Nullable;
 
 /// Lets the commands of callers enter the log in turns (ADR 0640). The log itself is first in,
 /// first out, so it gets only a short window of cheap commands, and one costly command at a time.
@@ -37,6 +41,13 @@ public final class CommandQueue {
   private final Turns cheap;
   private final Turns costly;
 
+  /// Held by a command that the store may apply in the background, until it has ended. Commands
+  /// that depend on its keys wait here, because in the log they would delay all later ones.
+  private final Turns scoped;
+
+  /// The keys of the command that holds [#scoped].
+  private volatile @Nullable KeyScope reserved;
+
   /// @param memory counts the commands that wait
   public CommandQueue(
       Function<Bytes, CompletableFuture<Outcome>> log, Account memory, Clock clock, Timers timers) {
@@ -46,13 +57,71 @@ public final class CommandQueue {
     cheap = Turns.forWork(WINDOW, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("writes")));
     costly =
         Turns.forWork(1, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes")));
+    scoped =
+        Turns.forWork(1, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes")));
   }
 
   /// Proposes a command in the turn of its caller. The server's own cheap commands do not wait.
-  CompletableFuture<Outcome> propose(CallerId caller, int cost, Bytes command) {
-    if (cost >= CommandCost.COSTLY) {
-      return proposeCostly(caller, command);
+  CompletableFuture<Outcome> propose(CallerId caller, int cost, Command command, Bytes encoded) {
+    KeyScope scope = KeyScope.of(command);
+    if (scope != null) {
+      return scoped.run(
+          caller,
+          1,
+          encoded.length(),
+          () -> {
+            reserved = scope;
+            return proposeCostly(caller, encoded, () -> log.apply(encoded))
+                .whenComplete((_, _) -> reserved = null);
+          });
     }
+    if (cost < CommandCost.COSTLY) {
+      return isAffected(command)
+          ? afterScoped(caller, encoded, () -> proposeCheap(caller, cost, encoded))
+          : proposeCheap(caller, cost, encoded);
+    }
+    Supplier<CompletableFuture<Outcome>> again = () -> propose(caller, cost, command, encoded);
+    return proposeCostly(
+        caller,
+        encoded,
+        () ->
+            isAffected(command)
+                ? detached(afterScoped(caller, encoded, again))
+                : log.apply(encoded));
+  }
+
+  private boolean isAffected(Command command) {
+    KeyScope scope = reserved;
+    return scope != null && scope.affects(command);
+  }
+
+  private CompletableFuture<Outcome> afterScoped(
+      CallerId caller, Bytes command, Supplier<CompletableFuture<Outcome>> proposal) {
+    return scoped
+        .run(caller, 1, command.length(), () -> detached(proposal.get()))
+        .thenCompose(CommandQueue::resolved);
+  }
+
+  /// Ends a turn before the outcome is known.
+  private record Detached(CompletableFuture<Outcome> outcome) implements Outcome {}
+
+  private static CompletableFuture<Outcome> detached(CompletableFuture<Outcome> outcome) {
+    return CompletableFuture.completedFuture(new Detached(outcome));
+  }
+
+  private static CompletableFuture<Outcome> resolved(Outcome outcome) {
+    var result = new CompletableFuture<Outcome>();
+    switch (outcome) {
+      case Detached(var later) -> {
+        return later;
+      }
+      case Outcome.Pending pending -> pending.whenDone(result::complete);
+      default -> result.complete(outcome);
+    }
+    return result;
+  }
+
+  private CompletableFuture<Outcome> proposeCheap(CallerId caller, int cost, Bytes command) {
     if (caller.kind() == CallerId.Kind.SYSTEM) {
       return log.apply(command);
     }
@@ -60,21 +129,23 @@ public final class CommandQueue {
     return cheap.run(caller, cost + length / ROW_BYTES, length, () -> log.apply(command));
   }
 
-  private CompletableFuture<Outcome> proposeCostly(CallerId caller, Bytes command) {
+  private CompletableFuture<Outcome> proposeCostly(
+      CallerId caller, Bytes command, Supplier<CompletableFuture<Outcome>> proposal) {
     var outcome = new CompletableFuture<Outcome>();
     var _ =
         costly
-            .run(caller, 1, command.length(), () -> proposeAndPause(command, outcome))
+            .run(caller, 1, command.length(), () -> proposeAndPause(proposal, outcome))
             .exceptionally(outcome::completeExceptionally);
-    return outcome;
+    return outcome.thenCompose(CommandQueue::resolved);
   }
 
   /// Holds the turn for a quarter longer than the command took. The requests that have waited for
   /// it then end before the next one begins, and slower followers catch up.
   private CompletableFuture<Boolean> proposeAndPause(
-      Bytes command, CompletableFuture<Outcome> outcome) {
+      Supplier<CompletableFuture<Outcome>> proposal, CompletableFuture<Outcome> outcome) {
     long startNanos = clock.nanos();
-    return log.apply(command)
+    return proposal
+        .get()
         .thenCompose(applied -> {
           long nanos = clock.nanos() - startNanos;
           outcome.complete(applied);

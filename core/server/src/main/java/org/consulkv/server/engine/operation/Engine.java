@@ -12,6 +12,7 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.HealthThresholds;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
 
 /// The parts of a server that every operation may use, through its [Context] or [ReadContext]. An
@@ -61,15 +62,23 @@ public final class Engine {
 
   /// @throws UnusableStateException if the operation needs the state, and that is not valid
   public Context context(Caller caller, Operation operation) {
-    return new Context(
-        caller, operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot(), this);
+    Snapshot state = operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot();
+    return new Context(caller, operation.isQuery() ? state.guarded() : state, this);
+  }
+
+  /// The same context on the state before its reservation.
+  public Context beforeReservation(Context context) {
+    return new Context(context.caller(), context.snapshot().lastExact(), this);
   }
 
   /// Binds an authorized read to the permissions of its caller and to the encoder of its result.
-  public <T, R> BlockingQuery<R> query(Caller caller, Read<T> read, ResultEncoder<T, R> encoder) {
+  ///
+  /// @param reservedIndex that of a reservation whose command the result must include, or 0
+  public <T, R> BlockingQuery<R> query(
+      Caller caller, Read<T> read, ResultEncoder<T, R> encoder, long reservedIndex) {
     Authorizer rules = caller.authorizer();
     return new FilteredQuery<>(
-        read, read.filter().passesAll().test(rules) ? null : rules, encoder, this);
+        read, read.filter().passesAll().test(rules) ? null : rules, encoder, reservedIndex, this);
   }
 
   public ReadBarrier reads() {

@@ -1,9 +1,12 @@
 package org.consulkv.server.engine.operation;
 
 import org.consulkv.server.engine.blocking.BlockingQuery;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Reservation;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +15,30 @@ import org.jspecify.annotations.Nullable;
 /// Equal instances have equal results.
 ///
 /// @param restriction null for all callers that get the whole result, so that they share it
+/// @param reservedIndex the result must include the command of a [Reservation] with this index; 0
+///   if the state before any reservation is recent enough
 record FilteredQuery<T, R>(
-    Read<T> read, @Nullable Authorizer restriction, ResultEncoder<T, R> encoder, Engine engine)
+    Read<T> read,
+    @Nullable Authorizer restriction,
+    ResultEncoder<T, R> encoder,
+    long reservedIndex,
+    Engine engine)
     implements BlockingQuery<R> {
   @Override
-  @SuppressWarnings("ReferenceEquality") // a filter returns the same object if it removes nothing
   public Indexed<R> evaluate(Snapshot snapshot, WatchSet watches) {
+    try {
+      return filtered(snapshot.guarded(), watches);
+    } catch (Reservation.Conflict conflict) {
+      if (conflict.reservation().index() <= reservedIndex) {
+        throw new ApiException(ErrorKind.OVERLOADED, "the keys are being changed", conflict);
+      }
+      conflict.reservation().watchEnd(watches);
+      return filtered(snapshot.lastExact(), WatchSet.NONE);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a filter returns the same object if it removes nothing
+  private Indexed<R> filtered(Snapshot snapshot, WatchSet watches) {
     ResultFilter<T> filter = read.filter();
     Authorizer rules = restriction == null ? Authorizer.UNRESTRICTED : restriction;
     var context = new ReadContext(snapshot, watches, filter.isNone() ? null : rules, engine);
@@ -31,6 +52,6 @@ record FilteredQuery<T, R>(
 
   @Override
   public @Nullable Object version(Snapshot snapshot) {
-    return read.version(snapshot);
+    return snapshot.reservation() == null ? read.version(snapshot) : null;
   }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consulkv.state.Reservation;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvChange;
@@ -119,6 +120,10 @@ public final class ChangeSet implements ChangeSequence {
     /// The changes up to the current state.
     public ChangeSet read() {
       Snapshot snapshot = store.snapshot();
+      Reservation reservation = snapshot.reservation();
+      if (reservation != null && reservation.overlaps(view.prefix().encoded())) {
+        snapshot = reservation.before();
+      }
       return new ChangeSet(
           store,
           view,

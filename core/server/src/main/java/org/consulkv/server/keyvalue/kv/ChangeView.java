@@ -12,6 +12,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.ChangeLog;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvChange;
+import org.consulkv.state.kv.KvTable;
 import org.jspecify.annotations.Nullable;
 
 /// The part of the keys that a stream of changes shows.
@@ -37,6 +38,7 @@ record ChangeView(Key prefix, @Nullable Authorizer restriction, Timeline timelin
 
   /// The changes from a position up to the snapshot; empty if the client needs a reset.
   Optional<List<KvChange>> changesAfter(ChangeId id, Snapshot snapshot, ChangeLog log) {
+    snapshot.requireFree(KvTable.ID, prefix.encoded());
     boolean inScope = id.isPlainIndex() ? timeline.isOriginal() : id.scope().equals(scope);
     if (!inScope || id.index() > snapshot.index()) {
       return Optional.empty();

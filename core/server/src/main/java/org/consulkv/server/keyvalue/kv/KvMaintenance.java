@@ -98,6 +98,9 @@ public final class KvMaintenance {
 
   private CompletableFuture<Duration> run(PeriodicTask.Round round) {
     Snapshot snapshot = state.get();
+    if (snapshot.reservation() != null) {
+      return CompletableFuture.completedFuture(INTERVAL); // all these commands would have to wait
+    }
     var watches = new WatchSet();
     List<CompletableFuture<Outcome>> proposed = new ArrayList<>();
     if (KvQueries.nextExpiry(snapshot, watches).isPresent()) {

@@ -13,6 +13,8 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +38,8 @@ class CommandQueueTest {
   private List<CompletableFuture<Outcome>> propose(
       int count, CallerId caller, int cost, String name) {
     return IntStream.range(0, count)
-        .mapToObj(_ -> queue.propose(caller, cost, Bytes.utf8(name)))
+        .mapToObj(
+            _ -> queue.propose(caller, cost, new KvCommand.Delete(Key.of(name)), Bytes.utf8(name)))
         .toList();
   }
 
