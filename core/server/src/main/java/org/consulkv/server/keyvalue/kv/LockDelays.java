@@ -3,8 +3,10 @@ package org.consulkv.server.keyvalue.kv;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -29,6 +31,11 @@ public final class LockDelays {
 
   private final Clock clock;
   private final int limit;
+
+  /// The ends of the delays of single keys, in the order of their starts. They are sorted into
+  /// [#byFirstKey] only at the limit, which spares the apply thread that work for most sessions.
+  private final SequencedMap<Key, Long> unsorted = new LinkedHashMap<>();
+
   private final TreeMap<Key, Delay> byFirstKey = new TreeMap<>();
   private final TreeSet<Delay> byEnd = new TreeSet<>();
 
@@ -61,10 +68,26 @@ public final class LockDelays {
     if (delay.isZero() || delay.isNegative()) {
       return;
     }
-    removeDue();
+    long nowNanos = clock.nanos();
+    removeDue(nowNanos);
     Key key = shortened(locked);
-    Duration effective = delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay;
-    Delay added = new Delay(key, key, clock.nanos() + effective.toNanos());
+    long untilNanos = nowNanos + (delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay).toNanos();
+    if (unsorted.size() + byEnd.size() < limit) {
+      Long former = unsorted.remove(key);
+      unsorted.put(key, former != null && former - untilNanos > 0 ? former : untilNanos);
+      return;
+    }
+    while (!unsorted.isEmpty()) {
+      Map.Entry<Key, Long> oldest = unsorted.pollFirstEntry();
+      if (oldest.getValue() - nowNanos > 0) {
+        sortIn(oldest.getKey(), oldest.getValue());
+      }
+    }
+    sortIn(key, untilNanos);
+  }
+
+  private void sortIn(Key key, long untilNanos) {
+    Delay added = new Delay(key, key, untilNanos);
     Delay shared = covering(key);
     if (shared == null && byEnd.size() >= limit) {
       shared = nearest(key);
@@ -79,8 +102,14 @@ public final class LockDelays {
 
   /// Whether the key cannot be locked now.
   public synchronized boolean isActive(Key key) {
-    removeDue();
-    return !byEnd.isEmpty() && covering(shortened(key)) != null;
+    long nowNanos = clock.nanos();
+    removeDue(nowNanos);
+    if (unsorted.isEmpty() && byEnd.isEmpty()) {
+      return false;
+    }
+    Key stored = shortened(key);
+    Long untilNanos = unsorted.get(stored);
+    return (untilNanos != null && untilNanos - nowNanos > 0) || covering(stored) != null;
   }
 
   /// Replaces the end of a long key by a hash. A delay outlasts its key, whose memory is then no
@@ -96,6 +125,7 @@ public final class LockDelays {
 
   /// Ends all delays.
   public synchronized void clear() {
+    unsorted.clear();
     byFirstKey.clear();
     byEnd.clear();
   }
@@ -122,8 +152,11 @@ public final class LockDelays {
     return entry == null ? null : entry.getValue();
   }
 
-  private void removeDue() {
-    while (!byEnd.isEmpty() && byEnd.first().untilNanos() - clock.nanos() <= 0) {
+  private void removeDue(long nowNanos) {
+    while (!unsorted.isEmpty() && unsorted.firstEntry().getValue() - nowNanos <= 0) {
+      unsorted.pollFirstEntry();
+    }
+    while (!byEnd.isEmpty() && byEnd.first().untilNanos() - nowNanos <= 0) {
       remove(byEnd.first());
     }
   }

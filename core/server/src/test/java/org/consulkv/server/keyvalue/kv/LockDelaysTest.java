@@ -3,7 +3,12 @@ package org.consulkv.server.keyvalue.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.consulkv.state.kv.Key;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -65,5 +70,27 @@ class LockDelaysTest {
     delays.start(Key.of(start + "1"), Duration.ofSeconds(15));
     assertThat(delays.isActive(Key.of(start + "1"))).isTrue();
     assertThat(delays.isActive(Key.of(start + "2"))).isFalse();
+  }
+
+  @SeededTest(runs = 30)
+  void endExactlyOnTimeBelowTheLimitAndNeverEarlyAboveIt(Gen gen) {
+    var clock = new VirtualTime();
+    int limit = gen.oneOf(3, 8);
+    var tested = new LockDelays(clock, limit);
+    List<Key> keys = "abcdefgh".chars().mapToObj(Character::toString).map(Key::of).toList();
+    Map<Key, Long> untilNanos = new HashMap<>();
+    for (int i = 0; i < 200; i++) {
+      Key started = gen.oneOf(keys);
+      Duration delay = Duration.ofSeconds(1L + gen.below(30));
+      tested.start(started, delay);
+      untilNanos.merge(started, clock.nanos() + delay.toNanos(), Math::max);
+      clock.advance(Duration.ofSeconds(gen.below(3)));
+      untilNanos.forEach((key, until) -> {
+        boolean isDelayed = until > clock.nanos();
+        if (isDelayed || limit == keys.size()) {
+          assertThat(tested.isActive(key)).isEqualTo(isDelayed);
+        }
+      });
+    }
   }
 }
