@@ -176,11 +176,16 @@ public final class ViewRpcHandler {
       QueryOptions options =
           query.linearizable() || server.replica().index() < query.stateIndex()
               ? QueryOptions.DEFAULT
-              : QueryOptions.STALE;
+              : notOlder();
       return server
           .gateway()
           .read(envelope, new CurrentView.Latest(subject), options)
           .thenCompose(latest -> changes(latest.value()));
+    }
+
+    /// Another server may have sent the result of a rollback that this one is still applying.
+    private QueryOptions notOlder() {
+      return QueryOptions.STALE.staleFrom(Math.min(query.position().index(), query.stateIndex()));
     }
 
     private CompletableFuture<Bytes> changes(CurrentView.Latest.Found latest) {
@@ -200,7 +205,7 @@ public final class ViewRpcHandler {
               .read(
                   envelope,
                   new CurrentView<>(subject, server.capabilities().views()),
-                  QueryOptions.STALE.blocking(seen, Duration.ofMillis(millis)));
+                  notOlder().blocking(seen, Duration.ofMillis(millis)));
       // The read notices only later changes of permissions. The agent's next call finds this one.
       if (isCurrent && !read.isDone() && before.unchanged().isEmpty() && read.cancel(false)) {
         return CompletableFuture.completedFuture(update(Bytes.EMPTY));

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -272,6 +274,26 @@ class BackgroundApplyTest {
       watch(watched);
     }
     finish();
+    assertEqualStates();
+  }
+
+  @SeededTest(runs = 5)
+  void reachesTheSameStateWhileBothThreadsRun(Gen gen) {
+    var kv = new KvGen(gen);
+    configure(1 << 20);
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      tested.store.applyLargeCommandsOn(thread);
+      for (int i = 0; i < 3_000; i++) {
+        var point = HistoryPoint.ofIndex(Math.max(3, plain.index() - 100));
+        Command command =
+            gen.onceIn(100)
+                ? new HistoryCommand.Rollback(TREE, true, point, true, 0)
+                : kv.command(plain.index());
+        Outcome expected = plain.apply(command);
+        Outcome actual = tested.apply(command);
+        assertThat(actual instanceof Outcome.Pending ? expected : actual).isEqualTo(expected);
+      }
+    }
     assertEqualStates();
   }
 
