@@ -3,9 +3,9 @@ package org.consulkv.state;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,31 +21,66 @@ public final class HeapSize {
   private static final int MAP_ENTRY_BYTES = 40;
   private static final int MAX_INSPECTED_CHARS = 256;
 
-  /// The accessors of a record's components that refer to objects. They are method handles, because
-  /// the launcher makes each call by reflection a slow native one.
-  private static final ClassValue<List<MethodHandle>> ACCESSORS =
+  private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
         @Override
-        protected List<MethodHandle> computeValue(Class<?> type) {
-          return Stream.of(type.getRecordComponents())
-              .filter(component -> !component.getType().isPrimitive())
-              .map(component -> handle(component.getAccessor()))
-              .toList();
+        protected Shape computeValue(Class<?> type) {
+          return new Shape(type);
         }
       };
 
   private HeapSize() {}
 
+  /// Measures the records of one class.
+  private static final class Shape {
+    /// The accessors of the components that refer to objects. They are method handles, because the
+    /// launcher makes each call by reflection a slow native one.
+    private final MethodHandle[] accessors;
+
+    /// The constant `NONE` of the class, which most rows share; null if there is none.
+    private final @Nullable Object none;
+
+    private final long noneBytes;
+
+    Shape(Class<?> type) {
+      accessors =
+          Stream.of(type.getRecordComponents())
+              .filter(component -> !component.getType().isPrimitive())
+              .map(component -> handle(component.getAccessor()))
+              .toArray(MethodHandle[]::new);
+      none = noneOf(type);
+      noneBytes = none == null ? 0 : ofComponents(none);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal record has the same size, but takes longer
+    long of(Object row) {
+      return row == none ? noneBytes : ofComponents(row);
+    }
+
+    private long ofComponents(Object row) {
+      long bytes = OBJECT_BYTES;
+      for (MethodHandle accessor : accessors) {
+        bytes += REFERENCE_BYTES + HeapSize.of(read(accessor, row));
+      }
+      return bytes;
+    }
+  }
+
   public static long of(@Nullable Object value) {
+    if (value instanceof String text) {
+      return text.isEmpty() ? 0 : 2L * OBJECT_BYTES + bytesOf(text);
+    }
+    // Tests for classes are much faster than those for interfaces, and than a switch.
+    if (value instanceof Record) {
+      return SHAPES.get(value.getClass()).of(value);
+    }
     return switch (value) {
       case null -> 0;
-      case String text -> text.isEmpty() ? 0 : 2L * OBJECT_BYTES + bytesOf(text);
       case Bytes bytes -> 2L * OBJECT_BYTES + bytes.length();
       case byte[] array -> (long) OBJECT_BYTES + array.length;
-      case Collection<?> items -> ofAll(items, REFERENCE_BYTES);
-      case Map<?, ?> map -> ofAll(map.keySet(), MAP_ENTRY_BYTES) + ofAll(map.values(), 0);
+      case Map<?, ?> map -> ofEntries(map);
+      case Collection<?> items -> ofAll(items);
       case Optional<?> optional -> of(optional.orElse(null));
-      case Record row -> ofComponents(row);
       default -> OBJECT_BYTES;
     };
   }
@@ -63,20 +98,33 @@ public final class HeapSize {
     return text.length();
   }
 
-  private static long ofAll(Collection<?> items, int bytesPerItem) {
+  private static long ofAll(Collection<?> items) {
     long bytes = OBJECT_BYTES;
     for (Object item : items) {
-      bytes += bytesPerItem + of(item);
+      bytes += REFERENCE_BYTES + of(item);
     }
     return bytes;
   }
 
-  private static long ofComponents(Record row) {
-    long bytes = OBJECT_BYTES;
-    for (MethodHandle accessor : ACCESSORS.get(row.getClass())) {
-      bytes += REFERENCE_BYTES + of(read(accessor, row));
+  private static long ofEntries(Map<?, ?> map) {
+    long bytes = 2L * OBJECT_BYTES;
+    for (Map.Entry<?, ?> entry : map.entrySet()) {
+      bytes += MAP_ENTRY_BYTES + of(entry.getKey()) + of(entry.getValue());
     }
     return bytes;
+  }
+
+  private static @Nullable Object noneOf(Class<?> type) {
+    for (Field field : type.getFields()) {
+      if (field.getName().equals("NONE") && field.getType() == type && field.trySetAccessible()) {
+        try {
+          return field.get(null);
+        } catch (IllegalAccessException e) {
+          throw new Invariant.Broken("cannot access " + field + ": " + e);
+        }
+      }
+    }
+    return null;
   }
 
   private static MethodHandle handle(Method accessor) {

@@ -3,6 +3,7 @@ package org.consulkv.state;
 import java.util.Optional;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FoldedName;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +59,36 @@ public final class Index<T, K> {
   /// Encodes names as a key, by their [FoldedName]. Each name ends with a zero byte and contains
   /// none, so no key is a prefix of another with as many parts. Keys sort like their names.
   public static Bytes nameKey(String... parts) {
+    Bytes plain = plainKey(parts);
+    if (plain != null) {
+      return plain;
+    }
     StringBuilder joined = new StringBuilder();
     for (String part : parts) {
       joined.append(escaped(part)).append('\0');
     }
     return Bytes.utf8(joined.toString());
+  }
+
+  /// The key of names in printable ASCII, as nearly all are; null for others.
+  private static @Nullable Bytes plainKey(String[] parts) {
+    int length = 0;
+    for (String part : parts) {
+      length += part.length() + 1;
+    }
+    byte[] key = new byte[length];
+    int at = 0;
+    for (String part : parts) {
+      for (int i = 0; i < part.length(); i++) {
+        char letter = part.charAt(i);
+        if (letter < ' ' || letter > '~') {
+          return null;
+        }
+        key[at++] = (byte) Ascii.lower(letter);
+      }
+      at++;
+    }
+    return Bytes.owning(key);
   }
 
   /// The prefix of the keys of all names that start with this text.

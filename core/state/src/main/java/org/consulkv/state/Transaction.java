@@ -1,6 +1,5 @@
 package org.consulkv.state;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -59,7 +58,15 @@ public final class Transaction extends StateView {
 
   /// A state of the transaction to which [#rollback] can return.
   public static final class Savepoint {
-    private final List<Runnable> undo = new ArrayList<>();
+    /// Null for a table that had not been edited.
+    private final @Nullable Runnable[] undo;
+
+    private final int changes;
+
+    private Savepoint(@Nullable Runnable[] undo, int changes) {
+      this.undo = undo;
+      this.changes = changes;
+    }
   }
 
   /// Takes the next index for the next command.
@@ -206,20 +213,25 @@ public final class Transaction extends StateView {
 
   /// Marks the present state, for a command that may have to be undone.
   public Savepoint savepoint() {
-    Savepoint savepoint = new Savepoint();
+    @Nullable Runnable[] undo = new Runnable[tables.length];
     for (int t = 0; t < tables.length; t++) {
       TableEdit<?> edit = tables[t];
-      int number = t;
-      savepoint.undo.add(edit == null ? () -> tables[number] = null : edit.savepoint());
+      undo[t] = edit == null ? null : edit.savepoint();
     }
-    int size = changes.size();
-    savepoint.undo.add(() -> changes.truncate(size));
-    return savepoint;
+    return new Savepoint(undo, changes.size());
   }
 
   /// Undoes all changes since the savepoint.
   public void rollback(Savepoint savepoint) {
-    savepoint.undo.forEach(Runnable::run);
+    for (int t = 0; t < tables.length; t++) {
+      Runnable undo = savepoint.undo[t];
+      if (undo == null) {
+        tables[t] = null;
+      } else {
+        undo.run();
+      }
+    }
+    changes.truncate(savepoint.changes);
     scratch = null;
   }
 

@@ -11,7 +11,7 @@ public final class Ascii {
     return shift(word, 'A', 'Z', CASE_DISTANCE);
   }
 
-  static char lower(char letter) {
+  public static char lower(char letter) {
     return letter >= 'A' && letter <= 'Z' ? (char) (letter + CASE_DISTANCE) : letter;
   }
 

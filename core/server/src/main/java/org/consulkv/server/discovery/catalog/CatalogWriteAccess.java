@@ -1,11 +1,8 @@
 package org.consulkv.server.discovery.catalog;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -28,7 +25,7 @@ import org.consulkv.state.radix.WatchSet;
 public final class CatalogWriteAccess {
   private final Authorizer caller;
   private final StateView state;
-  private final Set<Ownership> owners = new LinkedHashSet<>();
+  private final List<Ownership> owners = new ArrayList<>();
 
   public CatalogWriteAccess(Authorizer caller, StateView state) {
     this.caller = caller;
@@ -41,7 +38,7 @@ public final class CatalogWriteAccess {
         owners.isEmpty()
             || (caller.allows(Resource.NODE, Access.WRITE)
                 && caller.allows(Resource.SERVICE, Access.WRITE));
-    return writesEverything ? List.of() : List.copyOf(owners);
+    return writesEverything ? List.of() : owners.stream().distinct().toList();
   }
 
   private Optional<String> owner(Ownership.Kind kind, String node, String id) {
@@ -110,13 +107,11 @@ public final class CatalogWriteAccess {
     if (service.name().isEmpty() && known.isEmpty()) {
       return node(node);
     }
-    return Permission.all(
-            Stream.of(
-                    Optional.of(service.name()).filter(name -> !name.isEmpty()),
-                    CatalogPermissions.proxiedBy(service))
-                .flatMap(Optional::stream)
+    return (service.name().isEmpty() ? Permission.NONE : service(service.name()))
+        .and(
+            CatalogPermissions.proxiedBy(service)
                 .map(CatalogWriteAccess::service)
-                .toList())
+                .orElse(Permission.NONE))
         .and(
             known
                 .map(name ->

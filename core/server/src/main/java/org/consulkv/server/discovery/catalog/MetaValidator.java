@@ -39,8 +39,10 @@ public final class MetaValidator {
     if (key.isEmpty()) {
       return Optional.of("Key cannot be blank");
     }
-    if (!key.chars().allMatch(MetaValidator::isAllowedInKeys)) {
-      return Optional.of("Key contains invalid characters");
+    for (int i = 0; i < key.length(); i++) {
+      if (!isAllowedInKeys(key.charAt(i))) {
+        return Optional.of("Key contains invalid characters");
+      }
     }
     if (key.length() > KEY_CHARACTERS) {
       return Optional.of("Key is too long (limit: 128 characters)");

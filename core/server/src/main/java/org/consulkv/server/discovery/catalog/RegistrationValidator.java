@@ -2,6 +2,7 @@ package org.consulkv.server.discovery.catalog;
 
 import static org.consulkv.server.engine.error.ApiException.refused;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,11 @@ public final class RegistrationValidator {
     Optional<Service> service = request.service().flatMap(RegistrationValidator::service);
     service.ifPresent(it -> requireSameNode("service", it.node(), request.node()));
     request.checks().forEach(check -> requireSameNode("check", check.node(), request.node()));
-    request.checks().forEach(RegistrationValidator::requireCheckId);
-    List<Check> checks = request.checks().stream().map(RegistrationValidator::withType).toList();
+    List<Check> checks = new ArrayList<>();
+    for (Check check : request.checks()) {
+      requireCheckId(check);
+      checks.add(withType(check));
+    }
     return new Register(request.node(), request.skipNodeUpdate(), service, checks);
   }
 
@@ -154,7 +158,10 @@ public final class RegistrationValidator {
   /// Returns the error for a service with too many or too long tags.
   public static Optional<String> tagsProblem(Service service) {
     List<String> tags = service.tags() == null ? List.of() : service.tags();
-    long characters = service.name().length() + tags.stream().mapToLong(String::length).sum();
+    long characters = service.name().length();
+    for (String tag : tags) {
+      characters += tag.length();
+    }
     return tags.size() > MAX_TAGS || characters > MAX_NAME_AND_TAG_CHARACTERS
         ? Optional.of(
             "Tags: a service may have at most "

@@ -54,7 +54,8 @@ public final class CommandSize {
           case KvCommand _, ExtendedKvCommand _, RestoreCommand _ -> 0;
           case CatalogCommand.Register register ->
               HeapSize.of(command)
-                  + copied(state, register.service().stream().toList(), register.checks());
+                  + copied(
+                      state, register.service().map(List::of).orElse(List.of()), register.checks());
           case SyncCommand.Stage stage -> SyncCommand.Edit.bytes(stage.edits());
           case SyncCommand.Commit commit -> SyncCommand.Edit.bytes(commit.edits());
           case TxnCommand txn -> of(txn.operations(), state);
@@ -95,7 +96,10 @@ public final class CommandSize {
   /// Returns the bytes that checks copy from their services, which are stored or in the same
   /// command, and those of their histories.
   private static long copied(StateView state, List<Service> written, List<Check> checks) {
-    long largest = written.stream().mapToLong(Service::bytesPerCheck).max().orElse(0);
+    long largest = 0;
+    for (Service service : written) {
+      largest = Math.max(largest, service.bytesPerCheck());
+    }
     long bytes = (long) checks.size() * HISTORY_BYTES;
     for (int i = 0; i < checks.size() && bytes <= MAX_BYTES; i++) {
       Check check = checks.get(i);

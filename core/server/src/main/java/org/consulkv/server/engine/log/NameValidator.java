@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.log;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,13 +54,7 @@ public final class NameValidator {
 
   private static List<?> rows(Command command) {
     return switch (command) {
-      case CatalogCommand.Register register ->
-          Stream.of(
-                  Stream.of(register.node()),
-                  register.service().stream(),
-                  register.checks().stream())
-              .flatMap(rows -> rows)
-              .toList();
+      case CatalogCommand.Register register -> rows(register);
       case ExtendedKvCommand.Write write -> Stream.ofNullable(write.binding()).toList();
       case ExtendedKvCommand.Bind bind -> List.of(bind.binding());
       case TxnCommand transaction -> transaction.operations();
@@ -69,6 +64,14 @@ public final class NameValidator {
       case ConfigCommand.CompareAndSet set -> List.of(set.entry());
       default -> List.of();
     };
+  }
+
+  private static List<?> rows(CatalogCommand.Register register) {
+    List<Object> rows = new ArrayList<>();
+    rows.add(register.node());
+    register.service().ifPresent(rows::add);
+    rows.addAll(register.checks());
+    return rows;
   }
 
   /// Returns the error for the first invalid name in a row of any table, or in an operation of a
@@ -111,21 +114,19 @@ public final class NameValidator {
 
   private static Optional<String> problem(Service service) {
     Proxy proxy = service.mesh().proxy();
-    return Stream.concat(
-            Stream.of(
-                FoldedName.problem("service name", service.name()),
-                FoldedName.problem("service ID", service.id()),
-                FoldedName.problem("Node", service.node()),
-                FoldedName.problem("DestinationServiceName", proxy.destinationServiceName()),
-                FoldedName.problem("DestinationServiceID", proxy.destinationServiceId())),
-            proxy.upstreams().stream()
-                .map(upstream -> FoldedName.problem("DestinationName", upstream.destinationName())))
-        .flatMap(Optional::stream)
-        .findFirst()
-        .or(() ->
-            service.ports().stream()
-                .flatMap(port -> FoldedName.problem("port name", port.name()).stream())
-                .findFirst());
+    Optional<String> problem =
+        FoldedName.problem("service name", service.name())
+            .or(() -> FoldedName.problem("service ID", service.id()))
+            .or(() -> FoldedName.problem("Node", service.node()))
+            .or(() -> FoldedName.problem("DestinationServiceName", proxy.destinationServiceName()))
+            .or(() -> FoldedName.problem("DestinationServiceID", proxy.destinationServiceId()));
+    for (Proxy.Upstream upstream : proxy.upstreams()) {
+      problem = problem.or(() -> FoldedName.problem("DestinationName", upstream.destinationName()));
+    }
+    for (Service.NamedPort port : service.ports()) {
+      problem = problem.or(() -> FoldedName.problem("port name", port.name()));
+    }
+    return problem;
   }
 
   private static Optional<String> problem(String field, ConfigValue value) {

@@ -53,6 +53,7 @@ public final class JsonMapping<T> implements JsonType<T> {
   private final boolean lenient;
   private final MappedField[] written;
   private final List<String> known;
+  private final List<String> excludedScopes = new ArrayList<>(EXCLUDED_SCOPES);
 
   private JsonMapping(
       Class<T> type, List<MappedField> fields, List<String> accepted, boolean lenient) {
@@ -61,6 +62,7 @@ public final class JsonMapping<T> implements JsonType<T> {
     this.accepted = accepted;
     this.lenient = lenient;
     known = new ArrayList<>(accepted);
+    excludedScopes.retainAll(accepted);
     List<MappedField> output = new ArrayList<>();
     for (MappedField field : fields) {
       if (field.has(FieldOption.FILTER_ONLY)) {
@@ -272,7 +274,7 @@ public final class JsonMapping<T> implements JsonType<T> {
     if (!lenient) {
       in.onlyKnows(known);
     }
-    if (in.isRequest() && !accepted.isEmpty()) {
+    if (in.isRequest()) {
       refuseExcluded(in);
     }
     for (MappedField field : fields) {
@@ -282,8 +284,8 @@ public final class JsonMapping<T> implements JsonType<T> {
 
   /// Refuses a field that would be dropped although it puts the object into another scope.
   private void refuseExcluded(FieldSource in) throws JsonDecodeException {
-    for (String name : EXCLUDED_SCOPES) {
-      if (accepted.contains(name) && in.has(name)) {
+    for (String name : excludedScopes) {
+      if (in.has(name)) {
         String value = in.text(name);
         if (!value.isEmpty() && !value.equals("default")) {
           throw new JsonDecodeException(

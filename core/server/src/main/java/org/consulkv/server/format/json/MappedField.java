@@ -35,6 +35,11 @@ public final class MappedField {
   private final boolean emptyAsNull;
   private final boolean nullAsEmpty;
   private final boolean isPlainText;
+  private final boolean isOutputOnly;
+  private final boolean isNullable;
+
+  /// The options that decide how the field is read; the last declared is the first.
+  private final FieldOption[] readOptions;
 
   /// The place of a field's value in its owner.
   ///
@@ -54,6 +59,9 @@ public final class MappedField {
     boolean isNested = path.size() > (origin.function() != null || origin.group() ? 0 : 1);
     holder = isNested ? path.getFirst() : null;
     steps = path.subList(isNested ? 1 : 0, path.size()).toArray(new Component[0]);
+    isOutputOnly = has(FieldOption.OUTPUT_ONLY);
+    isNullable =
+        has(FieldOption.NULLABLE) || (!path.isEmpty() && path.getLast().type() == Optional.class);
     omitEmpty = has(FieldOption.OMIT_EMPTY);
     omitNull = omitEmpty || has(FieldOption.OMIT_NULL);
     nullAsEmpty = has(FieldOption.NULL_AS_EMPTY);
@@ -64,7 +72,11 @@ public final class MappedField {
             && !emptyAsNull;
     Object fallback = null;
     String encoded = "";
+    List<FieldOption> forReading = new ArrayList<>();
     for (FieldOption option : options) {
+      if (option instanceof FieldOption.ReadBy || option instanceof FieldOption.Default) {
+        forReading.addFirst(option);
+      }
       if (option instanceof FieldOption.Aliases(List<String> names)) {
         aliases.addAll(names);
       } else if (option instanceof FieldOption.Default(Object value)
@@ -73,6 +85,7 @@ public final class MappedField {
         encoded = new String(mapping.bytes(value), UTF_8);
       }
     }
+    readOptions = forReading.toArray(new FieldOption[0]);
     usual = omitEmpty || emptyAsNull ? null : fallback;
     usualJson = new SerializedString(encoded);
   }
@@ -186,7 +199,7 @@ public final class MappedField {
   }
 
   void read(FieldSource in, Draft draft) throws JsonDecodeException {
-    if (isComputed() || (in.isRequest() && has(FieldOption.OUTPUT_ONLY))) {
+    if (isComputed() || (isOutputOnly && in.isRequest())) {
       return;
     }
     String given = spelling(in);
@@ -195,7 +208,7 @@ public final class MappedField {
       group.readInto(inner == null ? JsonObject.EMPTY : inner, draft.at(origin.path()));
       return;
     }
-    for (FieldOption option : options.reversed()) {
+    for (FieldOption option : readOptions) {
       if (option instanceof FieldOption.ReadBy(JsonType.Reader<?> reader)) {
         draft.set(origin.path(), reader.read(in, given));
         return;
@@ -207,9 +220,7 @@ public final class MappedField {
     if (in.has(given)) {
       draft.set(origin.path(), type.read(in, given));
     } else if (!draft.hasDefaults()) {
-      boolean isNull =
-          has(FieldOption.NULLABLE) || origin.path().getLast().type() == Optional.class;
-      draft.set(origin.path(), isNull ? null : type.read(in, given));
+      draft.set(origin.path(), isNullable ? null : type.read(in, given));
     }
   }
 

@@ -3,7 +3,6 @@ package org.consulkv.server.format.json;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The components and the canonical constructor of a record class.
 ///
-/// Threading: immutable.
+/// Threading: thread-safe.
 final class RecordAccess {
   private static final ClassValue<RecordAccess> ALL =
       new ClassValue<>() {
@@ -43,10 +42,19 @@ final class RecordAccess {
           Duration.class,
           Duration.ZERO,
           Bytes.class,
-          Bytes.EMPTY);
+          Bytes.EMPTY,
+          boolean.class,
+          false,
+          int.class,
+          0,
+          long.class,
+          0L,
+          double.class,
+          0.0);
 
   private final List<Component> components = new ArrayList<>();
   private final Constructor<?> constructor;
+  private volatile @Nullable Object zero;
 
   /// One component of a record.
   record Component(int position, String name, Class<?> type, Type generic, MethodHandle getter) {
@@ -82,6 +90,16 @@ final class RecordAccess {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot access " + type, e);
     }
+  }
+
+  /// The record whose components all have their zero value.
+  private Object zero() {
+    Object known = zero;
+    if (known == null) {
+      known = new Draft(constructor.getDeclaringClass(), null).build();
+      zero = known;
+    }
+    return known;
   }
 
   /// Resolves names that are separated by dots, ignoring case.
@@ -145,7 +163,8 @@ final class RecordAccess {
 
     void set(List<Component> path, @Nullable Object value) {
       Component last = path.getLast();
-      at(path.subList(0, path.size() - 1)).values[last.position()] =
+      Draft owner = path.size() == 1 ? this : at(path.subList(0, path.size() - 1));
+      owner.values[last.position()] =
           last.type() == Optional.class ? Optional.ofNullable(value) : value;
     }
 
@@ -169,11 +188,9 @@ final class RecordAccess {
     }
 
     private static @Nullable Object zero(Class<?> type) {
-      if (type.isPrimitive()) {
-        return Array.get(Array.newInstance(type, 1), 0);
-      }
+
       Object zero = ZEROS.get(type);
-      return zero == null && type.isRecord() ? new Draft(type, null).build() : zero;
+      return zero == null && type.isRecord() ? ALL.get(type).zero() : zero;
     }
   }
 }
