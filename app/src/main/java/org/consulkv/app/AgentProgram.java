@@ -29,6 +29,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
+import org.consulkv.server.engine.capacity.HeapGrowth;
 import org.consulkv.server.engine.capacity.HeapTrimmer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,6 +119,10 @@ final class AgentProgram {
             heap,
             () -> agent.server().map(server -> server.capacity().used()).orElse(0L),
             dependencies.timers());
+        agent
+            .server()
+            .ifPresent(
+                server -> HeapGrowth.start(heap, server.capacity()::used, dependencies.timers()));
         int status = watch(agent, autoReload, shutdown);
         agent.prepareStop();
         http.stop(REQUEST_TIMEOUT);

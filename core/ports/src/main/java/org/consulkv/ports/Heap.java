@@ -9,6 +9,13 @@ public interface Heap {
   /// Maximum size of the heap.
   long maxBytes();
 
+  /// The present size of the heap, of which a part is free.
+  long sizeBytes();
+
+  /// Chooses how much the heap grows when the collector finds it too full. It has no effect if the
+  /// user has chosen the collector or its steps.
+  void growInLargeSteps(boolean large);
+
   /// Size of all objects, including garbage.
   long usedBytes();
 

@@ -2,6 +2,7 @@ package org.consulkv.ports;
 
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
+import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -14,6 +15,15 @@ import java.util.stream.Stream;
 
 /// The heap of this process.
 public final class SystemHeap implements Heap {
+  /// The option for the share of the heap that must be free after marking.
+  private static final String FREE_PERCENT = "MinHeapFreeRatio";
+
+  /// The value that the launcher sets for servers: the heap grows by half after each marking.
+  private static final String LARGE_STEPS = "70";
+
+  /// The heap grows only if more is used after marking than before it.
+  private static final String SMALL_STEPS = "53";
+
   /// Loaded on first use, because the management beans would delay every start.
   private static final class Beans {
     private static final Set<String> SERIAL_AND_PARALLEL_FULL =
@@ -41,6 +51,20 @@ public final class SystemHeap implements Heap {
   @Override
   public long maxBytes() {
     return Runtime.getRuntime().maxMemory();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return Runtime.getRuntime().totalMemory();
+  }
+
+  @Override
+  public void growInLargeSteps(boolean large) {
+    var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    String present = options.getVMOption(FREE_PERCENT).getValue();
+    if (present.equals(large ? SMALL_STEPS : LARGE_STEPS)) {
+      options.setVMOption(FREE_PERCENT, large ? LARGE_STEPS : SMALL_STEPS);
+    }
   }
 
   @Override

@@ -50,4 +50,17 @@ final class FakeHeap implements Heap {
     garbageBytes = 0;
     liveBytes = rowBytes.getAsLong() + otherBytes;
   }
+
+  long size;
+  boolean largeSteps = true;
+
+  @Override
+  public long sizeBytes() {
+    return size;
+  }
+
+  @Override
+  public void growInLargeSteps(boolean large) {
+    largeSteps = large;
+  }
 }
