@@ -71,6 +71,11 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public long stagedBytes() {
+    return machine.stagedBytes();
+  }
+
+  @Override
   public SnapshotImage capture() {
     long start = System.nanoTime();
     SnapshotImage image = machine.capture();

@@ -64,6 +64,11 @@ final class Replica<R> {
     return commands;
   }
 
+  /// See [StateMachine#stagedBytes].
+  long stagedBytes() {
+    return machine.stagedBytes();
+  }
+
   /// Sizes of the applied entries.
   AppliedBytes bytes() {
     return bytes;

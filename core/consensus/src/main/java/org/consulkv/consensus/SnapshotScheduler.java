@@ -233,13 +233,14 @@ final class SnapshotScheduler<R> {
     }
   }
 
-  private boolean isDue() {
+  boolean isDue() {
     long commands = commandsBetweenSnapshots(config.get().threshold(), countedBytes());
     return replica.commands() - commandsInNewest >= commands || isLogLarge();
   }
 
   private boolean isLogLarge() {
-    return replica.bytes().total() - bytesInNewest >= bytesBetweenSnapshots(countedBytes());
+    long written = replica.bytes().total() - bytesInNewest;
+    return written - replica.stagedBytes() >= bytesBetweenSnapshots(countedBytes());
   }
 
   CompletableFuture<Void> take() {

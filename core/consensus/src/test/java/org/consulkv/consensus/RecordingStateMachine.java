@@ -21,6 +21,17 @@ final class RecordingStateMachine implements StateMachine<Long> {
   private final List<Integer> entrySizes = new CopyOnWriteArrayList<>();
   private volatile Runnable beforeApply = () -> {};
 
+  private volatile long stagedBytes;
+
+  void stagedBytes(long bytes) {
+    stagedBytes = bytes;
+  }
+
+  @Override
+  public long stagedBytes() {
+    return stagedBytes;
+  }
+
   /// Runs on the apply thread before each entry.
   void beforeApply(Runnable action) {
     beforeApply = action;

@@ -3,6 +3,7 @@ package org.consulkv.consensus;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -107,6 +109,27 @@ class SnapshotSchedulerTest {
     assertThat(firstSegment())
         .as("the size of trailing entries is limited")
         .doesNotStartWith("log_0-");
+  }
+
+  @Test
+  void isNotDueBecauseOfStagedBytesUntilTheyAreUsed() {
+    var machine = new RecordingStateMachine();
+    var replica = new Replica<>(machine, failure -> fail(failure));
+    var scheduler =
+        new SnapshotScheduler<>(
+            replica,
+            new SnapshotFiles(directory),
+            new DiskSpaceGuard(directory, () -> Long.MAX_VALUE),
+            () -> Snapshots.DEFAULT,
+            _ -> CompletableFuture.completedFuture(0L),
+            RaftObserver.NONE);
+    replica.bytes().add(0, 100 << 20);
+
+    machine.stagedBytes(90 << 20);
+    assertThat(scheduler.isDue()).isFalse();
+
+    machine.stagedBytes(0);
+    assertThat(scheduler.isDue()).isTrue();
   }
 
   @Test

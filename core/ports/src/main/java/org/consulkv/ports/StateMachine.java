@@ -27,6 +27,13 @@ public interface StateMachine<R> {
   ///   later release wrote it; the state is then unchanged
   void restore(InputStream in) throws IOException;
 
+  /// The bytes of applied commands that only prepare a later one, such as the parts of a restore.
+  /// They do not make a snapshot due, because it would soon be obsolete. May be called by any
+  /// thread.
+  default long stagedBytes() {
+    return 0;
+  }
+
   /// An immutable state.
   interface SnapshotImage {
     /// Writes the state. Always writes the same bytes.

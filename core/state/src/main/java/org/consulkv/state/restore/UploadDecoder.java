@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This is a cache of the [UploadTable], and may be cleared at any time. No outcome depends on it.
 ///
-/// Threading: confined to the apply thread, except for [#bytes].
+/// Threading: confined to the apply thread, except for [#bytes] and [#partBytes].
 public final class UploadDecoder {
   /// An upload counts as abandoned after so many other commands.
   static final int MAX_IDLE_COMMANDS = 65_536;
@@ -26,10 +26,16 @@ public final class UploadDecoder {
   private int added;
   private long lastPartIndex;
   private volatile long bytes;
+  private volatile long partBytes;
 
   /// Approximate memory of the rows that were decoded.
   public long bytes() {
     return bytes;
+  }
+
+  /// The total length of the parts that were added.
+  public long partBytes() {
+    return partBytes;
   }
 
   /// Forgets all parts. Call it whenever a part that was added leaves the table.
@@ -38,6 +44,7 @@ public final class UploadDecoder {
     reader = null;
     failed = false;
     added = 0;
+    partBytes = 0;
     bytes = 0;
   }
 
@@ -56,6 +63,8 @@ public final class UploadDecoder {
   /// @param index of the current command
   void add(Schema schema, Bytes part, long index) {
     added++;
+    long total = partBytes + part.length();
+    partBytes = total;
     lastPartIndex = index;
     if (failed) {
       return;

@@ -272,6 +272,11 @@ public final class Store implements StateMachine<Outcome> {
 
   /// Writing the image waits for the [#exactSnapshot].
   @Override
+  public long stagedBytes() {
+    return upload.partBytes();
+  }
+
+  @Override
   public SnapshotImage capture() {
     Supplier<Snapshot> captured = exactSnapshot();
     return out -> StateImage.write(captured.get(), out);

@@ -144,8 +144,10 @@ class RestoreApplyTest {
 
     assertThat(driver.store.bytes())
         .isGreaterThanOrEqualTo(before + source.image().length + source.store.bytes());
+    assertThat(driver.store.stagedBytes()).isEqualTo(source.image().length);
     assertThat(driver.value("b")).contains("before");
     driver.apply(new Commit(7, chunks.size()));
+    assertThat(driver.store.stagedBytes()).isZero();
     assertThat(driver.store.bytes()).isEqualTo(source.store.bytes());
   }
 
