@@ -118,6 +118,7 @@ final class AgentProgram {
         HeapTrimmer.start(
             heap,
             () -> agent.server().map(server -> server.capacity().used()).orElse(0L),
+            config.role().server() ? HeapTrimmer.Limits.SERVER : HeapTrimmer.Limits.CLIENT_AGENT,
             dependencies.timers());
         agent
             .server()

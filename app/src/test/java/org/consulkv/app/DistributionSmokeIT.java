@@ -186,6 +186,29 @@ class DistributionSmokeIT {
 
   @Test
   @EnabledOnOs(OS.LINUX)
+  void aClientAgentHasFewEventLoopsOnALargeMachine() throws Exception {
+    List<String> client =
+        List.of(
+            "env",
+            "CONSUL_JAVA_OPTS=-XX:ActiveProcessorCount=32",
+            consul(),
+            "agent",
+            "-data-dir=large-data",
+            "-bind=127.0.0.1",
+            "-pid-file=large.pid",
+            "-http-port=" + httpPort,
+            "-dns-port=" + FreePort.next(),
+            "-serf-lan-port=" + FreePort.next());
+
+    withAgent(
+        client,
+        () ->
+            assertThat(run("sh", "-c", "grep -h ^dns- /proc/$(cat large.pid)/task/*/comm").lines())
+                .hasSizeBetween(1, 4));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
   void argumentsAreUtf8WithALocaleThatIsNotInstalledAndChildrenKeepThatLocale() throws Exception {
     String script =
         """
@@ -274,7 +297,7 @@ class DistributionSmokeIT {
   void namingTheCollectorOfTheRoleKeepsItsSettings() throws Exception {
     assertThat(javaFlags("-XX:+UseG1GC", "agent -server"))
         .contains("-XX:MaxGCPauseMillis=20 ", "-XX:G1HeapRegionSize=4194304 ");
-    assertThat(javaFlags("-XX:+UseSerialGC", "agent")).contains("-XX:MaxNewSize=25165824 ");
+    assertThat(javaFlags("-XX:+UseSerialGC", "agent")).contains("-XX:MaxNewSize=8388608 ");
   }
 
   @ParameterizedTest

@@ -40,6 +40,13 @@ public interface Agent extends AutoCloseable {
   /// The server part of this agent; empty for a client agent.
   Optional<Server> server();
 
+  /// The number of event loops for HTTP, and again for DNS. Each has its own buffers, so a client
+  /// agent, which serves one machine, has only a few.
+  default int eventLoops() {
+    int processors = Runtime.getRuntime().availableProcessors();
+    return server().isPresent() ? processors : Math.min(processors, 4);
+  }
+
   /// Sends requests to other agents.
   Router router();
 

@@ -74,7 +74,8 @@ public final class DnsServer implements AutoCloseable {
                     .map(server -> server.replica().contact().last())
                     .orElse(Duration.ZERO),
             clock.nanos());
-    return new DnsServer(DnsListener.start(source, addresses, randomSource, clock, metrics));
+    return new DnsServer(
+        DnsListener.start(source, addresses, randomSource, clock, metrics, agent.eventLoops()));
   }
 
   /// Answers from this server's state. A server also answers the questions that other agents

@@ -137,7 +137,7 @@ public final class HttpServer implements AutoCloseable {
             config.limits().httpMaxConnsPerClient(),
             config.http().maxHeaderBytes(),
             config.http().responseHeaders(),
-            0,
+            agent.eventLoops(),
             MemoryBudget.INPUT,
             MemoryPlan.PROCESS.openRequests());
     SslContext tls = secure.isEmpty() ? null : Certificates.of(config, agent.autoCertificate());

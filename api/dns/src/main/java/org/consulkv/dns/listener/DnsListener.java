@@ -80,8 +80,9 @@ public final class DnsListener implements AutoCloseable {
     loops = transport.loops("dns", count);
   }
 
-  /// Starts to listen, with one event loop for each processor.
+  /// Starts to listen.
   ///
+  /// @param count the number of event loops
   /// @param recorder receives the duration of each question
   /// @throws IOException if an address cannot be bound; then nothing listens
   public static DnsListener start(
@@ -89,9 +90,10 @@ public final class DnsListener implements AutoCloseable {
       List<ListenAddress> addresses,
       RandomSource randomSource,
       Clock clock,
-      QuestionRecorder recorder)
+      QuestionRecorder recorder,
+      int count)
       throws IOException {
-    return start(source, addresses, randomSource, clock, recorder, SocketTransport.best());
+    return start(source, addresses, randomSource, clock, recorder, count, SocketTransport.best());
   }
 
   static DnsListener start(
@@ -100,9 +102,9 @@ public final class DnsListener implements AutoCloseable {
       RandomSource randomSource,
       Clock clock,
       QuestionRecorder recorder,
+      int count,
       SocketTransport transport)
       throws IOException {
-    int count = Runtime.getRuntime().availableProcessors();
     DnsListener listener = new DnsListener(source, randomSource, clock, recorder, transport, count);
     try {
       for (ListenAddress address : addresses) {

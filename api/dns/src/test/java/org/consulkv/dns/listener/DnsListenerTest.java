@@ -290,7 +290,8 @@ class DnsListenerTest {
                 List.of(taken),
                 new SystemRandomSource(),
                 new SystemClock(),
-                (_, _, _) -> {}))
+                (_, _, _) -> {},
+                1))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("listen tcp");
   }

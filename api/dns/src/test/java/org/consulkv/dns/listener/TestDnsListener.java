@@ -42,6 +42,7 @@ final class TestDnsListener implements AutoCloseable {
               new SystemRandomSource(),
               new SystemClock(),
               (_, _, _) -> {},
+              Runtime.getRuntime().availableProcessors(),
               transport);
     } catch (IOException e) {
       throw new AssertionError(e);

@@ -82,8 +82,7 @@ public final class HttpListener implements AutoCloseable {
     encoder = new ResponseEncoder(config.responseHeaders());
     maxConnectionsPerClient = config.maxConnectionsPerClient();
     // One loop per processor is half of Netty's default: more only compete for the processors.
-    int count = config.loops() == 0 ? Runtime.getRuntime().availableProcessors() : config.loops();
-    loops = transport.loops("http", count);
+    loops = transport.loops("http", config.loops());
   }
 
   /// Loads the classes and native libraries of a listener. This takes about 0.1 s, which a

@@ -18,7 +18,7 @@ import org.consulkv.limits.memory.MemoryBudget;
 ///   Does not apply to Unix sockets
 /// @param maxHeaderBytes largest request line, and largest header section
 /// @param responseHeaders added to every response of a route
-/// @param loops number of event loops; 0 for one per processor
+/// @param loops number of event loops
 /// @param input the memory budget of requests that have not arrived completely
 /// @param streams the memory budget of the streams of HTTP/2
 public record ListenerConfig(

@@ -14,10 +14,15 @@ import org.consulkv.ports.loop.PeriodicTask;
 ///
 /// Threading: confined to the timer thread.
 public final class HeapTrimmer {
-  private static final Duration INTERVAL = Duration.ofSeconds(30);
+  /// @param toleratedBytes garbage that causes no collection; more than the young generation holds
+  /// @param interval the time between checks, in which the old generation grows unchecked
+  public record Limits(long toleratedBytes, Duration interval) {
+    /// Also for `-dev`.
+    public static final Limits SERVER = new Limits(48L << 20, Duration.ofSeconds(30));
 
-  /// Garbage that is always tolerated; more than the young generation holds.
-  private static final long MIN_GARBAGE_BYTES = 48L << 20;
+    /// The young generation has a third of the size of that of `-dev`, so it overflows sooner.
+    public static final Limits CLIENT_AGENT = new Limits(16L << 20, Duration.ofSeconds(10));
+  }
 
   /// With more live data, the pause of a full collection comes close to the election timeout.
   private static final long MAX_LIVE_BYTES = 128L << 20;
@@ -27,25 +32,28 @@ public final class HeapTrimmer {
 
   private final Heap heap;
   private final LongSupplier rowBytes;
+  private final long toleratedBytes;
 
-  private HeapTrimmer(Heap heap, LongSupplier rowBytes) {
+  private HeapTrimmer(Heap heap, LongSupplier rowBytes, long toleratedBytes) {
     this.heap = heap;
+    this.toleratedBytes = toleratedBytes;
     this.rowBytes = rowBytes;
   }
 
   /// Checks the heap periodically, as long as the timers run.
   ///
   /// @param rowBytes returns the size of the replicated state; 0 on a client agent
-  public static void start(Heap heap, LongSupplier rowBytes, Timers timers) {
-    PeriodicTask.every("heap_trimmer", timers, INTERVAL, new HeapTrimmer(heap, rowBytes)::check)
-        .startAfter(INTERVAL);
+  public static void start(Heap heap, LongSupplier rowBytes, Limits limits, Timers timers) {
+    var trimmer = new HeapTrimmer(heap, rowBytes, limits.toleratedBytes());
+    PeriodicTask.every("heap_trimmer", timers, limits.interval(), trimmer::check)
+        .startAfter(limits.interval());
   }
 
   private void check() {
     long used = heap.usedBytes();
-    if (used > MIN_GARBAGE_BYTES && rowBytes.getAsLong() <= MAX_ROW_BYTES && !heap.isConcurrent()) {
+    if (used > toleratedBytes && rowBytes.getAsLong() <= MAX_ROW_BYTES && !heap.isConcurrent()) {
       long live = heap.liveBytes();
-      if (live <= MAX_LIVE_BYTES && used - live > Math.max(MIN_GARBAGE_BYTES, live)) {
+      if (live <= MAX_LIVE_BYTES && used - live > Math.max(toleratedBytes, live)) {
         heap.collect();
       }
     }

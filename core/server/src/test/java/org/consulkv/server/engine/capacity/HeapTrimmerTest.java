@@ -15,7 +15,7 @@ class HeapTrimmerTest {
 
   @BeforeEach
   void start() {
-    HeapTrimmer.start(heap, () -> heap.rowBytes.getAsLong(), time);
+    HeapTrimmer.start(heap, () -> heap.rowBytes.getAsLong(), HeapTrimmer.Limits.SERVER, time);
   }
 
   @Test
@@ -36,6 +36,19 @@ class HeapTrimmerTest {
     time.advance(Duration.ofHours(1));
 
     assertThat(heap.collections).isZero();
+  }
+
+  @Test
+  void aClientAgentToleratesLessGarbage() {
+    var small = new FakeHeap(6000 * MIB, 11 * MIB);
+    HeapTrimmer.start(small, () -> 0, HeapTrimmer.Limits.CLIENT_AGENT, time);
+    small.garbageBytes = 24 * MIB;
+    time.advance(Duration.ofSeconds(10));
+    assertThat(small.collections).isOne();
+
+    small.garbageBytes = 8 * MIB;
+    time.advance(Duration.ofHours(1));
+    assertThat(small.collections).isOne();
   }
 
   @Test
