@@ -179,6 +179,8 @@ public final class HistoryQueries {
       }
       return point.value();
     }
+    // The times in a provisional status are those from before the reservation.
+    view.requireFree(HistoryTables.LOG, Bytes.EMPTY);
     if (point.value() < status.startMillis()) {
       throw new HistoryUnavailableException(Reason.NOT_RETAINED);
     }

@@ -270,12 +270,12 @@ public final class Store implements StateMachine<Outcome> {
     }
   }
 
-  /// Writing the image waits for the [#exactSnapshot].
   @Override
   public long stagedBytes() {
     return upload.partBytes();
   }
 
+  /// Writing the image waits for the [#exactSnapshot].
   @Override
   public SnapshotImage capture() {
     Supplier<Snapshot> captured = exactSnapshot();

@@ -175,6 +175,18 @@ public final class CommandProposer {
         });
   }
 
+  /// Whether the command would have to wait for a rollback or sync of its keys. Later commands,
+  /// such as the end of a session, pass it meanwhile.
+  public boolean waitsForKeys(Command command) {
+    return queue.isAffected(command);
+  }
+
+  /// Checks and proposes a command that [#waitsForKeys] again when these are free.
+  public CompletableFuture<Outcome> whenKeysAreFree(
+      Command command, CallerId caller, Supplier<CompletableFuture<Outcome>> attempt) {
+    return queue.afterScoped(caller, CommandCodec.encode(command), attempt);
+  }
+
   /// Checks that all servers can restore a state that needs so much memory.
   ///
   /// @throws ApiException if one cannot

@@ -90,12 +90,12 @@ public final class CommandQueue {
                 : log.apply(encoded));
   }
 
-  private boolean isAffected(Command command) {
+  boolean isAffected(Command command) {
     KeyScope scope = reserved;
     return scope != null && scope.affects(command);
   }
 
-  private CompletableFuture<Outcome> afterScoped(
+  CompletableFuture<Outcome> afterScoped(
       CallerId caller, Bytes command, Supplier<CompletableFuture<Outcome>> proposal) {
     return scoped
         .run(caller, 1, command.length(), () -> detached(proposal.get()))

@@ -100,14 +100,22 @@ public final class KvWrites {
 
     @Override
     public CompletableFuture<KvOutcome> run(Context context) {
+      return propose(context).thenApply(KvWrites::checked);
+    }
+
+    private CompletableFuture<Outcome> propose(Context context) {
       if (write instanceof KvCommand.Lock && lockDelays.isActive(key())) {
         return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
       }
+      // A lock delay may start during the wait.
+      if (write instanceof KvCommand.Lock && context.proposer().waitsForKeys(write)) {
+        return context
+            .proposer()
+            .whenKeysAreFree(write, context.caller().id(), () -> propose(context));
+      }
       boolean isPlain = ttl.isZero() && !reportsFence && binding == null;
       Binding stored = binding == null ? null : confined(context, binding);
-      return context
-          .propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored))
-          .thenApply(KvWrites::checked);
+      return context.propose(isPlain ? write : new ExtendedKvCommand.Write(write, ttl, stored));
     }
   }
 

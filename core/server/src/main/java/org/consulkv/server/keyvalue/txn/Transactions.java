@@ -82,6 +82,10 @@ public final class Transactions {
     if (!refused.isEmpty()) {
       return CompletableFuture.completedFuture(new TxnOutcome.RolledBack(refused));
     }
+    if (writes.waitsForKeys(transaction)) { // a lock delay may start during the wait
+      return writes.whenKeysAreFree(
+          transaction, id, () -> propose(caller, transaction, id, author));
+    }
     TxnCommand confined = permissions.confined(transaction);
     Function<List<Ownership>, CompletableFuture<Outcome>> propose =
         grants ->

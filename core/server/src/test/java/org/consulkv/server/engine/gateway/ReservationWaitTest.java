@@ -1,37 +1,49 @@
 package org.consulkv.server.engine.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
 import org.consulkv.server.keyvalue.kv.KvChanges;
 import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.server.keyvalue.kv.KvWrites;
+import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
+import org.consulkv.state.Reservation;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryPoint;
+import org.consulkv.state.history.HistoryQueries;
 import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.history.VersionedScan;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
+import org.consulkv.state.txn.TxnOutcome;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -161,6 +173,62 @@ class ReservationWaitTest {
     assertThat(write).isNotDone();
     finish();
     assertThat(write).isCompletedWithValue(true);
+  }
+
+  private String session() {
+    var sessions = node.server.capabilities().sessions();
+    return sessions.create(NewSession.of("node1"), CallerId.SYSTEM).join().text();
+  }
+
+  @Test
+  void appliesALockDelayThatStartsWhileALockWaits() {
+    Key key = Key.of("big/lock");
+    String holder = session();
+    String other = session();
+    assertThat(node.lock(key.text(), holder)).isTrue();
+    var _ = rollBack();
+    var lock = node.write(new KvCommand.Lock(key, Bytes.EMPTY, 0, other));
+    var operation = new TxnOp.KvOp(KvVerb.LOCK, key, Bytes.EMPTY, 0, 0, other);
+    var inTransaction =
+        node.server
+            .capabilities()
+            .transactions()
+            .write(
+                Authorizer.UNRESTRICTED,
+                new TxnCommand(List.of(operation)),
+                CallerId.SYSTEM,
+                () -> "");
+    var free = node.write(new KvCommand.Lock(INSIDE, Bytes.EMPTY, 0, other));
+    node.run(new SessionOperations.Destroy(node.server.capabilities().sessions(), holder)).join();
+
+    finish();
+
+    assertThat(lock).isCompletedWithValue(false);
+    assertThat(inTransaction.join()).isInstanceOf(TxnOutcome.RolledBack.class);
+    assertThat(free).isCompletedWithValue(true);
+  }
+
+  /// The writes that pass a rollback are not in the history yet.
+  @Test
+  void listsNoValueFromAfterTheRequestedTime() {
+    Key key = Key.of("other");
+    node.put("other", "old");
+    var _ = rollBack();
+    var at = HistoryPoint.ofTime(node.time.now().toEpochMilli() + 1);
+    node.time.advance(Duration.ofSeconds(1));
+    node.put("other", "new");
+    Function<Snapshot, String> list =
+        state ->
+            Objects.requireNonNull(
+                    new VersionedScan(state, key, HistoryQueries.indexOf(state, at))
+                        .next(_ -> true))
+                .value()
+                .toUtf8();
+
+    assertThatThrownBy(() -> list.apply(node.store.snapshot().guarded()))
+        .isInstanceOf(Reservation.Conflict.class);
+    finish();
+    assertThat(list.apply(node.store.snapshot().guarded())).isEqualTo("old");
   }
 
   @Test
