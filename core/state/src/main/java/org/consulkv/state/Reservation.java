@@ -61,6 +61,10 @@ public final class Reservation {
     watches.add(end);
   }
 
+  boolean contains(Table<?> table, Bytes primaryKey) {
+    return byPrefix.contains(table) ? primaryKey.startsWith(prefix) : entire.contains(table);
+  }
+
   void end() {
     end.signal();
   }

@@ -145,8 +145,16 @@ public final class Transaction extends StateView {
     TableEdit<T> edit = editOf(table);
     Bytes primaryKey = table.primaryKey(row);
     T before = edit.put(primaryKey, row);
-    edit.lastIndex = index;
-    changes.add(new Change(index, table, primaryKey, before, row));
+    record(edit, new Change(index, table, primaryKey, before, row));
+  }
+
+  /// The change of a reserved row may be missing from the exact state. So it leaves the index of
+  /// the table alone, which queries for other rows report, and which must not decrease.
+  private void record(TableEdit<?> edit, Change change) {
+    if (reservation == null || !reservation.contains(change.table(), change.key())) {
+      edit.lastIndex = index;
+    }
+    changes.add(change);
   }
 
   /// Makes the state provisional from this transaction on.
@@ -168,8 +176,7 @@ public final class Transaction extends StateView {
     TableEdit<T> edit = editOf(table);
     Bytes primaryKey = table.primaryKey(row);
     edit.remove(primaryKey, row);
-    edit.lastIndex = index;
-    changes.add(new Change(index, table, primaryKey, row, null));
+    record(edit, new Change(index, table, primaryKey, row, null));
   }
 
   /// Removes the rows whose primary key starts with the prefix, and returns whether there were any.

@@ -312,6 +312,28 @@ class BackgroundApplyTest {
   }
 
   @Test
+  void keepsTheIndexOfAMissingKeyFromDecreasingAtTheEnd() {
+    configure(1 << 20);
+    apply(new SessionCommand.Create(KvGen.session(TestStore.ALICE, Session.Behavior.DELETE)));
+    var point = HistoryPoint.ofIndex(plain.index());
+    for (String key : List.of("a/1", "a/2", "a/3")) {
+      apply(new KvCommand.Lock(Key.of(key), Bytes.EMPTY, 0, TestStore.ALICE));
+    }
+    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0));
+    apply(new SessionCommand.Destroy(TestStore.id(TestStore.ALICE)));
+    assertThat(background).hasSize(1);
+    long provisional = indexOfAMissingKey();
+
+    finish();
+
+    assertThat(indexOfAMissingKey()).isGreaterThanOrEqualTo(provisional);
+  }
+
+  private long indexOfAMissingKey() {
+    return KvQueries.get(tested.store.snapshot().guarded(), WatchSet.NONE, Key.of("b")).index();
+  }
+
+  @Test
   void watchesANodeThatOnlyTheProvisionalStateHasReplaced() {
     apply(new SessionCommand.Create(KvGen.session(TestStore.ALICE, Session.Behavior.RELEASE)));
     for (String key : List.of("kept", "t/1", "t/2", "t/3")) {
