@@ -297,7 +297,7 @@ class DistributionSmokeIT {
   void namingTheCollectorOfTheRoleKeepsItsSettings() throws Exception {
     assertThat(javaFlags("-XX:+UseG1GC", "agent -server"))
         .contains("-XX:MaxGCPauseMillis=20 ", "-XX:G1HeapRegionSize=4194304 ");
-    assertThat(javaFlags("-XX:+UseSerialGC", "agent")).contains("-XX:MaxNewSize=8388608 ");
+    assertThat(javaFlags("-XX:+UseSerialGC", "agent")).contains("-XX:MaxNewSize=16777216 ");
   }
 
   @ParameterizedTest

@@ -20,7 +20,7 @@ public final class HeapTrimmer {
     /// Also for `-dev`.
     public static final Limits SERVER = new Limits(48L << 20, Duration.ofSeconds(30));
 
-    /// The young generation has a third of the size of that of `-dev`, so it overflows sooner.
+    /// The young generation is smaller than that of `-dev`, so it overflows sooner.
     public static final Limits CLIENT_AGENT = new Limits(16L << 20, Duration.ofSeconds(10));
   }
 
