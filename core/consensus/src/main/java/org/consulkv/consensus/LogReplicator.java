@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 /// follower needs. When entries are committed that the follower has, it is notified at once instead
 /// of with the next heartbeat.
 ///
-/// Threading: confined to the thread that replicates to this follower, except for [#unanswered] and
-/// [#isResponsive].
+/// Threading: one thread at a time, except for [#unanswered] and [#isResponsive].
 final class LogReplicator {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplicator.class);
 
@@ -59,6 +58,9 @@ final class LogReplicator {
 
     /// Whether the log has entries that were not sent to the follower yet.
     boolean hasUnsentEntries();
+
+    /// Whether the unsent entries, if any, are so recent that they need not be read from the disk.
+    boolean isNearlyCurrent();
 
     /// The last committed entry of the leader.
     long leaderCommitIndex();
@@ -134,18 +136,37 @@ final class LogReplicator {
 
   /// Sends everything that is due now.
   void send() throws IOException {
-    if (clock.nanos() - retryAtNanos < 0) {
+    if (isPausing()) {
       return;
     }
     if (requests.get() > 0 || !follower.needsSnapshot()) {
-      sendHeartbeatIfDue();
-      sendEntries();
-      sendCommitIndex();
+      sendFromLog();
     } else if (responsive) {
       installSnapshot();
     } else {
       sendHeartbeatIfDue();
     }
+  }
+
+  /// As [#send], for a thread that must not block. It does not shorten [#untilNext].
+  ///
+  /// @return false if nothing was done because the follower does not keep up; call [#send] then
+  boolean trySend() throws IOException {
+    if (!pipelining || isPausing() || !follower.isNearlyCurrent()) {
+      return false;
+    }
+    sendFromLog();
+    return true;
+  }
+
+  private boolean isPausing() {
+    return clock.nanos() - retryAtNanos < 0;
+  }
+
+  private void sendFromLog() throws IOException {
+    sendHeartbeatIfDue();
+    sendEntries();
+    sendCommitIndex();
   }
 
   /// Time until the next call of [#send], unless entries or replies arrive earlier.

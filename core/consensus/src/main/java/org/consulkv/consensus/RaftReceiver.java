@@ -58,6 +58,8 @@ final class RaftReceiver {
       throw new IOException(STILL_WRITING);
     }
     RaftServer.Division division = server.getDivision(RatisNode.GROUP);
+    // Likewise after a failed write, whose entries stay in the cache.
+    requireNoFailedWrite(division);
     TermIndex last = TermIndex.valueOf(request.getEntriesList().getLast());
     // Ratis would drop the configurations after repeated entries, although it keeps their entries.
     if (last.getIndex() < division.getRaftConf().getLogEntryIndex()
@@ -65,12 +67,19 @@ final class RaftReceiver {
       return skip(request, last.getIndex() + 1);
     }
     // When it truncates, Ratis drops the configurations of the request too. It takes them from a
-    // repetition, which it accepts if nothing was committed, and which reports any failure.
+    // repetition, which it accepts if nothing was committed.
     if (conflicts(division.getRaftLog(), request)) {
       var _ = write(request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
       awaitWrites();
+      requireNoFailedWrite(division);
     }
     return write(request);
+  }
+
+  private static void requireNoFailedWrite(RaftServer.Division division) throws IOException {
+    if (((RatisStateMachine<?>) division.getStateMachine()).hasFailedWrite()) {
+      throw new IOException("an earlier entry could not be written");
+    }
   }
 
   RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {

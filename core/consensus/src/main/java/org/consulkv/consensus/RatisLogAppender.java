@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -33,9 +34,14 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a [LogReplicator] for one follower of the Ratis leader.
 ///
-/// Threading: the replicator runs on a thread of its own; replies arrive on network threads.
+/// Threading: the thread that holds `turn` runs the replicator. While the follower keeps up, that
+/// is the thread which has appended an entry or received a reply. The appender's own thread does
+/// whatever may block, and sends the heartbeats of an idle log.
 final class RatisLogAppender extends LogAppenderBase implements LogRetention.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(RatisLogAppender.class);
+
+  /// Ratis keeps at least the latest entries in memory.
+  private static final int CACHED_ENTRIES = 4;
 
   private final RaftTransport transport;
   private final LogReplicator replicator =
@@ -43,6 +49,17 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
   private final ConcurrentLinkedQueue<LogReplicator.SentRequest> completed =
       new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signaled = new AtomicBoolean();
+
+  /// Free only while the appender's thread waits. So nothing is sent after that thread has ended,
+  /// for which a leader waits when it steps down.
+  private final Semaphore turn = new Semaphore(0);
+
+  /// Whether something has happened since the holder of the turn began to send.
+  private volatile boolean due;
+
+  /// An exception on another thread. The appender's thread throws it, so that Ratis replaces it.
+  private @Nullable Exception sendFailure;
+
   private volatile @Nullable Thread thread;
   private boolean acceptsEntries = true;
 
@@ -68,8 +85,31 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
 
   @Override
   public void notifyLogAppender() {
-    signaled.set(true);
-    LockSupport.unpark(thread);
+    due = true;
+    // A thread that gets no turn leaves the work to the holder, which checks again afterwards.
+    while (due && turn.tryAcquire()) {
+      boolean sent;
+      try {
+        sent = trySend();
+      } finally {
+        turn.release();
+      }
+      if (!sent) {
+        signaled.set(true);
+        LockSupport.unpark(thread);
+        return;
+      }
+    }
+  }
+
+  private boolean trySend() {
+    try {
+      readNews();
+      return sendFailure == null && isRunning() && replicator.trySend();
+    } catch (IOException | RuntimeException e) {
+      sendFailure = e;
+      return false;
+    }
   }
 
   @Override
@@ -99,16 +139,22 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
       getLeaderState().restart(this); // ends this appender without starting another
     }
     while (isRunning()) {
-      for (LogReplicator.SentRequest sent = completed.poll();
-          sent != null;
-          sent = completed.poll()) {
-        replicator.completed(sent);
+      if (sendFailure != null) {
+        throw new IOException("cannot send entries to " + getFollowerId(), sendFailure);
       }
-      readReport();
+      readNews();
       replicator.send();
       getLeaderState().checkHealth(getFollower());
       await();
     }
+  }
+
+  private void readNews() {
+    due = false;
+    for (LogReplicator.SentRequest sent = completed.poll(); sent != null; sent = completed.poll()) {
+      replicator.completed(sent);
+    }
+    readReport();
   }
 
   private void readReport() {
@@ -140,10 +186,13 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
   }
 
   private void await() throws InterruptedException {
-    if (!signaled.getAndSet(false)) {
-      LockSupport.parkNanos(this, replicator.untilNext().toNanos());
-      signaled.set(false);
+    long waitNanos = replicator.untilNext().toNanos();
+    turn.release();
+    if (!due && !signaled.getAndSet(false)) {
+      LockSupport.parkNanos(this, waitNanos);
     }
+    turn.acquireUninterruptibly();
+    signaled.set(false);
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -230,6 +279,13 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
     @Override
     public boolean hasUnsentEntries() {
       return acceptsEntries && hasAppendEntries();
+    }
+
+    @Override
+    public boolean isNearlyCurrent() {
+      long next = getFollower().getNextIndex();
+      return next >= getRaftLog().getNextIndex() - CACHED_ENTRIES
+          && next > getRaftLog().getStartIndex();
     }
 
     @Override

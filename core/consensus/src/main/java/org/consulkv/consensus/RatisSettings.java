@@ -68,6 +68,9 @@ final class RatisSettings {
     // It would write an additional entry for every commit; the commit index is recovered without
     // it.
     Log.setLogMetadataEnabled(properties, false);
+    // By default, a follower passes each request through two more threads, and syncs it before it
+    // writes the next one. RaftReceiver already passes requests one at a time.
+    Log.setAppendEntriesComposeEnabled(properties, false);
     // Do not use Log.setAsyncFlushEnabled: it acknowledges entries whose flush failed.
     Log.setUnsafeFlushEnabled(properties, !config.fsync());
     // A damaged log must stop the node; LogFiles has truncated an unfinished write by then.

@@ -38,6 +38,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final Events events;
   private final InFlightBatches<R> inFlight = new InFlightBatches<>();
   private volatile boolean closed;
+  private volatile boolean writeFailed;
   private volatile @Nullable Described described;
 
   private record Described(SnapshotFiles.Snapshot snapshot, SnapshotInfo info) {}
@@ -93,6 +94,11 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   /// Whether no further entry is applied: all committed ones are, or applying failed.
   boolean isClosed() {
     return closed;
+  }
+
+  /// Whether an entry could not be written. It is true before the future of that entry fails.
+  boolean hasFailedWrite() {
+    return writeFailed;
   }
 
   @Override
@@ -207,6 +213,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+    writeFailed = true;
     events.logFailed(cause);
   }
 

@@ -78,6 +78,39 @@ class LogReplicatorTest {
   }
 
   @Test
+  void sendsWithoutBlockingOnlyWhileTheFollowerKeepsUp() throws IOException {
+    follower.leaderLast = 0;
+    assertThat(replicator.trySend()).as("before the first reply").isFalse();
+    replicator.send();
+    replicator.completed(follower.accept(follower.sent.removeFirst()));
+
+    follower.leaderLast = 1;
+    assertThat(replicator.trySend()).isTrue();
+    assertThat(follower.sent).hasSize(1);
+
+    follower.leaderLast = 100;
+    assertThat(replicator.trySend()).as("far behind").isFalse();
+    assertThat(follower.sent).hasSize(1);
+  }
+
+  /// Otherwise no thread would send when the pause ends.
+  @Test
+  void leavesThePauseAfterALossToTheThreadThatWaits() throws IOException {
+    follower.leaderLast = 0;
+    replicator.send();
+    replicator.completed(follower.accept(follower.sent.removeFirst()));
+    for (int entry = 1; entry <= 2; entry++) {
+      follower.leaderLast = entry;
+      replicator.send();
+    }
+
+    replicator.completed(follower.lose(follower.sent.removeLast()));
+    replicator.completed(follower.accept(follower.sent.removeFirst()));
+
+    assertThat(replicator.trySend()).isFalse();
+  }
+
+  @Test
   void reportsALaterTerm() throws IOException {
     follower.leaderLast = 0;
     replicator.send();
@@ -103,7 +136,9 @@ class LogReplicatorTest {
   }
 
   private void run(Gen gen, boolean faults) throws IOException {
-    replicator.send();
+    if (gen.onceIn(2) || !replicator.trySend()) {
+      replicator.send();
+    }
     assertThat(replicator.unanswered()).isLessThanOrEqualTo(LogReplicator.MAX_REQUESTS);
     assertThat(follower.sent.size())
         .isLessThanOrEqualTo(LogReplicator.MAX_REQUESTS + LogReplicator.MAX_HEARTBEATS);

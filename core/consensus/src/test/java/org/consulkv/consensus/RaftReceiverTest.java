@@ -1,6 +1,7 @@
 package org.consulkv.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RaftReceiverTest {
   private final RpcMethods methods = new RpcMethods();
+  private volatile Runnable beforeSync = () -> {};
 
   @TempDir Path directory;
 
@@ -66,6 +69,20 @@ class RaftReceiverTest {
             .as("a heartbeat after the acknowledged entry")
             .isEqualTo(AppendResult.SUCCESS);
       }
+    });
+  }
+
+  /// An interrupt makes the write fail with an I/O error.
+  @Test
+  void doesNotAcknowledgeARepeatedEntryWhoseWriteHasFailed() throws IOException {
+    withFollower(_ -> {
+      assertThat(reply(send(1, entry(0, 1, 3))).getResult()).isEqualTo(AppendResult.SUCCESS);
+      beforeSync = () -> Thread.currentThread().interrupt();
+
+      assertThatThrownBy(send(1, entry(1, 1, 3))::join).hasCauseInstanceOf(RpcException.class);
+
+      assertThatThrownBy(send(1, entry(1, 1, 3))::join)
+          .hasMessageContaining("an earlier entry could not be written");
     });
   }
 
@@ -204,7 +221,12 @@ class RaftReceiverTest {
           new RatisStateMachine<>(
               RatisNodeTermTest.replica(),
               RatisNodeTermTest.snapshots(files),
-              new RatisNodeTermTest.IgnoredEvents());
+              new RatisNodeTermTest.IgnoredEvents() {
+                @Override
+                public void beforeSync() {
+                  beforeSync.run();
+                }
+              });
       RatisNode<Long> node = RatisNode.start(config, false, machine, rpc);
       try {
         steps.run(node);

@@ -80,7 +80,7 @@ class RatisNodeTermTest {
     return new SnapshotFiles(RatisStateMachine.snapshotDirectory(RatisNode.groupDirectory(files)));
   }
 
-  record IgnoredEvents() implements RatisStateMachine.Events {
+  static class IgnoredEvents implements RatisStateMachine.Events {
     @Override
     public void leaderReady() {}
 

@@ -111,6 +111,11 @@ final class SimulatedFollower implements LogReplicator.Follower {
   }
 
   @Override
+  public boolean isNearlyCurrent() {
+    return next > leaderLast - ENTRIES_PER_REQUEST && next >= leaderFirst;
+  }
+
+  @Override
   public long leaderCommitIndex() {
     return leaderCommit;
   }

@@ -67,7 +67,7 @@ public final class RpcConnections implements RpcClient {
       Predicate<InetSocketAddress> reachable) {
     return new RpcConnections(
         SocketTransport.best()
-            .loops(name, Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 4)),
+            .loops(name, Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4)),
         true,
         tls,
         limits,
