@@ -15,6 +15,7 @@ import org.consulkv.ports.LogException;
 final class Batch<R> {
   private final Batcher<R> owner;
   private final List<Proposal<R>> proposals;
+  private final long startNanos;
   private final AtomicBoolean done = new AtomicBoolean();
 
   /// Set when the entry may be in the log: a later failure leaves the outcome unknown.
@@ -39,7 +40,8 @@ final class Batch<R> {
     }
   }
 
-  Batch(Batcher<R> owner, List<Proposal<R>> proposals) {
+  Batch(Batcher<R> owner, List<Proposal<R>> proposals, long startNanos) {
+    this.startNanos = startNanos;
     this.owner = owner;
     this.proposals = proposals;
   }
@@ -50,6 +52,11 @@ final class Batch<R> {
       commands.add(proposal.command());
     }
     return commands;
+  }
+
+  /// When the batch was formed.
+  long startNanos() {
+    return startNanos;
   }
 
   int size() {

@@ -1,5 +1,6 @@
 package org.consulkv.consensus;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -8,37 +9,73 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.SystemClock;
+import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
 /// Group commit: commands that arrive while entries are in flight share the next entry. On an idle
 /// log, a command is appended at once by the thread that proposes it; under load, the thread that
 /// completes an entry appends the next one.
 ///
+/// An entry of a cluster costs as much as dozens of commands. So when many commands are proposed
+/// concurrently, the next entry lingers until their proposers have returned (ADR 0680).
+///
 /// One thread at a time appends, so commands keep the order in which they were proposed.
 ///
 /// Threading: thread-safe; `lock` guards the fields and is never held while other classes are
 /// called.
 final class Batcher<R> {
+  /// With fewer concurrent commands, no entry lingers.
+  static final int MIN_LINGERING = 8;
+
+  /// An entry with so many commands does not linger.
+  static final int ENOUGH_COMMANDS = 64;
+
+  /// Nor does one with so many bytes.
+  static final int ENOUGH_BYTES = 64 << 10;
+
+  /// An entry lingers at most this long, and no longer than the previous one took.
+  static final Duration MAX_LINGER = Duration.ofMillis(10);
+
   private final LogLimits limits;
+  private final Linger linger;
   private final Consumer<Batch<R>> appender;
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<Batch.Proposal<R>> queue = new ArrayDeque<>();
   private final Set<Batch<R>> inFlight = new HashSet<>();
   private long queuedBytes;
   private int lastCompletedSize;
+
+  /// The next entry lingers until so many commands are queued.
+  private int awaitedCommands;
+
+  /// Identifies the timer that may end the lingering.
+  private long completedEntries;
+
   private boolean appending;
   private int pauses;
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private @Nullable LogException closed;
 
+  /// Lets entries wait for further commands.
+  ///
+  /// @param isEnabled false while entries are cheap, because they are not replicated
+  /// @param timers accurate to a fraction of a millisecond; their tasks append entries
+  record Linger(BooleanSupplier isEnabled, Clock clock, Timers timers) {
+    static final Linger NEVER = new Linger(() -> false, new SystemClock(), (_, _) -> () -> {});
+  }
+
   /// @param appender starts to append an entry and completes or fails its batch later; must not
   ///   block
-  Batcher(LogLimits limits, Consumer<Batch<R>> appender) {
+  Batcher(LogLimits limits, Linger linger, Consumer<Batch<R>> appender) {
+    this.linger = linger;
     this.limits = limits;
     this.appender = appender;
   }
@@ -88,10 +125,18 @@ final class Batcher<R> {
 
   void completed(Batch<R> batch) {
     CompletableFuture<Void> nowIdle = null;
+    boolean mayLinger = linger.isEnabled().getAsBoolean();
+    boolean lingers;
+    long entry;
     lock.lock();
     try {
       inFlight.remove(batch);
       lastCompletedSize = batch.size();
+      entry = ++completedEntries;
+      int concurrent = batch.size() + queue.size();
+      awaitedCommands =
+          mayLinger && concurrent >= MIN_LINGERING ? Math.min(concurrent, ENOUGH_COMMANDS) : 0;
+      lingers = inFlight.isEmpty() && queue.size() < awaitedCommands;
       if (pauses > 0 && inFlight.isEmpty()) {
         nowIdle = idle;
       }
@@ -100,6 +145,23 @@ final class Batcher<R> {
     }
     if (nowIdle != null) {
       nowIdle.complete(null);
+    }
+    if (lingers) {
+      long tookNanos = linger.clock().nanos() - batch.startNanos();
+      Duration wait = Duration.ofNanos(Math.min(tookNanos, MAX_LINGER.toNanos()));
+      linger.timers().after(wait, () -> endLingering(entry));
+    }
+    appendReadyBatches();
+  }
+
+  private void endLingering(long afterEntry) {
+    lock.lock();
+    try {
+      if (completedEntries == afterEntry && inFlight.isEmpty()) {
+        awaitedCommands = 0;
+      }
+    } finally {
+      lock.unlock();
     }
     appendReadyBatches();
   }
@@ -222,7 +284,7 @@ final class Batcher<R> {
       head = queue.peek();
     }
     queuedBytes -= bytes;
-    var batch = new Batch<>(this, proposals);
+    var batch = new Batch<>(this, proposals, linger.clock().nanos());
     inFlight.add(batch);
     return batch;
   }
@@ -231,13 +293,12 @@ final class Batcher<R> {
   /// flight, and share the next one with those that arrive meanwhile. They are few if that entry
   /// has more, or the last completed one, whose proposers tend to return one after the other.
   private boolean isWorthAnEntry() {
+    int wanted = queuedBytes < ENOUGH_BYTES ? awaitedCommands : 0;
     for (Batch<R> batch : inFlight) {
-      if (queue.size() < Math.max(batch.size(), lastCompletedSize)
-          && queuedBytes < limits.entryBytes()) {
-        return false;
-      }
+      wanted = Math.max(wanted, Math.max(batch.size(), lastCompletedSize));
     }
-    return true;
+    return queue.size() >= Math.min(wanted, limits.entryCommands())
+        || queuedBytes >= limits.entryBytes();
   }
 
   private boolean fits(int commands, long bytes, Batch.Proposal<R> proposal) {

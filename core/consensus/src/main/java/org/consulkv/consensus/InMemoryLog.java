@@ -48,7 +48,7 @@ public final class InMemoryLog<R> implements ReplicatedLog<R> {
     this.self = new Peer(id, address, true);
     this.machine = machine;
     this.fatal = fatal;
-    this.batcher = new Batcher<>(limits, this::append);
+    this.batcher = new Batcher<>(limits, Batcher.Linger.NEVER, this::append);
     this.applyThread =
         Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("log-apply").factory());
   }

@@ -9,10 +9,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AddressBook;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogHealth;
@@ -21,7 +26,9 @@ import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine;
+import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemTimers;
+import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 
 /// The replicated log, based on Apache Ratis: every acknowledged command is on the disks of a
@@ -40,6 +47,14 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   private final ReadIndex readIndex;
   private final HealthMonitor health;
   private final SystemTimers timers = new SystemTimers();
+
+  /// `timers` are too coarse, and must not wait for Ratis: they detect that it hangs.
+  private final ScheduledExecutorService lingerThread =
+      new ScheduledThreadPoolExecutor(
+          1,
+          Thread.ofPlatform().daemon().name("raft-linger").factory(),
+          new ThreadPoolExecutor.DiscardPolicy()); // a closed batcher has no commands
+
   private final LeadershipNotifier leadership;
   private final ExecutorService leadershipThread =
       Executors.newSingleThreadExecutor(
@@ -54,7 +69,11 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     this.disk = disk;
     this.rpc = rpc;
     this.leadership = new LeadershipNotifier(leadershipThread);
-    this.batcher = new Batcher<>(config.limits(), this::append);
+    this.batcher =
+        new Batcher<>(
+            config.limits(),
+            new Batcher.Linger(this::isReplicating, new SystemClock(), this::afterLinger),
+            this::append);
     this.replica =
         new Replica<>(
             machine,
@@ -257,6 +276,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     supervisor.close();
     rpc.close();
     leadershipThread.shutdown();
+    lingerThread.shutdown();
     timers.close();
   }
 
@@ -267,6 +287,16 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   private void stopApplying() {
     stop("applying a command failed");
     supervisor.preventRestart();
+  }
+
+  private boolean isReplicating() {
+    return supervisor.leads() && !supervisor.isSoleVoter();
+  }
+
+  private Timers.Scheduled afterLinger(Duration delay, Runnable task) {
+    Future<?> scheduled =
+        lingerThread.schedule(AsyncErrors.reporting(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    return () -> scheduled.cancel(false);
   }
 
   private void append(Batch<R> batch) {

@@ -46,7 +46,7 @@ class RatisLogFailureTest {
       try {
         leader.ready.orTimeout(20, SECONDS).join();
         stateMachine.beforeApply(leader::awaitEndOfLeadership);
-        var batcher = new Batcher<Long>(LogLimits.DEFAULT, node::submit);
+        var batcher = new Batcher<Long>(LogLimits.DEFAULT, Batcher.Linger.NEVER, node::submit);
         long before = node.commitIndex();
         CompletableFuture<Long> first = batcher.propose(Bytes.utf8("a"));
         CompletableFuture<Long> second = batcher.propose(Bytes.utf8("b"));
