@@ -149,8 +149,7 @@ public final class Database {
     }
     current = exact;
     for (Table<?> table : exact.schema().tables()) {
-      if (exact.lastIndex(table) >= reservation.index()
-          || provisional.lastIndex(table) >= reservation.index()) {
+      if (!exact.version(table).equals(provisional.version(table))) {
         table.indexes().forEach(index -> exact.tree(index).fireMissingKeys());
       }
     }

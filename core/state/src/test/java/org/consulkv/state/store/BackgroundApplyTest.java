@@ -357,6 +357,26 @@ class BackgroundApplyTest {
     assertThat(watch.isDone()).isTrue();
   }
 
+  @Test
+  void watchesAMissingRowThatOnlyTheProvisionalStateHasCreated() {
+    Key key = Key.of("a/1");
+    var check =
+        new Binding.OwnCheck("node1", "tcp", "host:80", Bytes.EMPTY, Duration.ZERO, "passing");
+    configure(1 << 20);
+    var point = HistoryPoint.ofIndex(plain.index());
+    List.of("a/1", "a/2", "a/3").forEach(name -> apply(set(name)));
+    apply(new ExtendedKvCommand.Bind(key, new Binding(List.of(), check, Duration.ZERO)));
+    apply(new HistoryCommand.Rollback(TREE, true, point, true, 0));
+    apply(report());
+    assertThat(tested.store.snapshot().rows(BindingTables.OUTPUTS).count()).isEqualTo(1);
+    finish();
+
+    var watches = new WatchSet();
+    assertThat(tested.store.snapshot().first(BindingTables.OUTPUT_ID, key, watches)).isEmpty();
+
+    assertThat(watches.onChange(() -> {}).isDone()).as("fires without a change").isFalse();
+  }
+
   /// Applies commands on another thread, which must block until the large command has run.
   private void assertWaits(Command... commands) throws InterruptedException {
     Thread applying = Thread.ofPlatform().start(() -> tested.apply(commands));
