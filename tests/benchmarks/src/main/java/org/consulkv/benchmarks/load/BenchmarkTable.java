@@ -105,6 +105,7 @@ public final class BenchmarkTable {
 
   private static List<Row> measure(List<String> names, List<String> executables, Duration measured)
       throws IOException {
+    Duration warmUp = Duration.ofSeconds(Long.getLong("warmup", measured.toSeconds()));
     Turns turns = new Turns();
     List<Callable<Row>> rows = new ArrayList<>();
     for (String name : names) {
@@ -114,7 +115,7 @@ public final class BenchmarkTable {
         // Agents run in directories of their own. A name without a slash is looked up in the PATH.
         Path consul =
             executable.contains("/") ? Path.of(executable).toAbsolutePath() : Path.of(executable);
-        var setting = new Workload.Setting(consul, measured, measured, Security.NONE, turns);
+        var setting = new Workload.Setting(consul, warmUp, measured, Security.NONE, turns);
         String label = measuredWith.size() == 1 ? name : label(name, executable);
         rows.add(() -> new Row(label, workload.run(setting)));
       }
