@@ -278,11 +278,9 @@ class DistributionSmokeIT {
   }
 
   @Test
-  void aServerInlinesLessIfJavaSeesFewCoresUnlessTheUserDecides() throws Exception {
-    boolean few = OS.LINUX.isCurrentOs() && Runtime.getRuntime().availableProcessors() <= 2;
-
-    assertThat(javaFlags("", "agent -server").contains("MaxInlineLevel")).isEqualTo(few);
-    assertThat(javaFlags("-XX:+Inline", "agent -server")).doesNotContain("MaxInlineLevel");
+  void onlyAServerCompilesAtTheDefaultThresholds() throws Exception {
+    assertThat(javaFlags("", "agent -server")).doesNotContain("-XX:Tier");
+    assertThat(javaFlags("", "agent")).contains("-XX:Tier4InvocationThreshold=");
   }
 
   @Test
