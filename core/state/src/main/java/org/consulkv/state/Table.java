@@ -55,10 +55,10 @@ public final class Table<T> {
 
   /// The memory of a row and of its keys in all indexes.
   private int estimate(T row) {
-    long bytes = ROW_BYTES + HeapSize.of(row);
     Bytes primaryKey = primaryKey(row);
-    for (Index<T, ?> index : indexes) {
-      Bytes key = index.treeKey(row, primaryKey);
+    long bytes = ROW_BYTES + HeapSize.of(row) + primaryKey.length();
+    for (int i = 1; i < indexes.size(); i++) {
+      Bytes key = indexes.get(i).treeKey(row, primaryKey);
       bytes += key == null ? 0 : key.length();
     }
     return (int) Math.min(bytes, Integer.MAX_VALUE);

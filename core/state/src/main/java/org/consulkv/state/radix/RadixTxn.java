@@ -85,7 +85,7 @@ public final class RadixTxn<V> {
         return recordCreated(key);
       }
       InnerNode<V> inner = writable(TreeScan.cast((InnerNode<?>) child));
-      int common = common(inner.path, inner.prefixLength, key, node.prefixLength);
+      int common = common(inner.path, inner.prefixLength, key, node.prefixLength + 1);
       if (common < inner.prefixLength) {
         node.children[position] = split(common, inner, inner.path, new LeafNode<>(key, value));
         return recordCreated(key);
@@ -297,7 +297,7 @@ public final class RadixTxn<V> {
   /// @param end length of `a`
   private static int common(byte[] a, int end, byte[] b, int from) {
     int most = Math.min(end, b.length);
-    int at = Arrays.mismatch(a, from, most, b, from, most);
+    int at = from == most ? -1 : Arrays.mismatch(a, from, most, b, from, most);
     return at < 0 ? most : from + at;
   }
 }

@@ -4,7 +4,6 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -54,6 +53,7 @@ final class RecordAccess {
 
   private final List<Component> components = new ArrayList<>();
   private final Constructor<?> constructor;
+  private volatile @Nullable MethodHandle creator;
   private volatile @Nullable Object zero;
 
   /// One component of a record.
@@ -90,6 +90,21 @@ final class RecordAccess {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot access " + type, e);
     }
+  }
+
+  /// The constructor, with an array of arguments. The launcher makes reflection slow, and a handle
+  /// would delay the start for the many records that are only written.
+  private MethodHandle creator() throws IllegalAccessException {
+    MethodHandle known = creator;
+    if (known == null) {
+      known =
+          MethodHandles.lookup()
+              .unreflectConstructor(constructor)
+              .asType(MethodType.genericMethodType(components.size()))
+              .asSpreader(Object[].class, components.size());
+      creator = known;
+    }
+    return known;
   }
 
   /// The record whose components all have their zero value.
@@ -177,12 +192,10 @@ final class RecordAccess {
         }
       }
       try {
-        return access.constructor.newInstance(values);
-      } catch (InvocationTargetException e) {
-        throw e.getCause() instanceof RuntimeException refusal
-            ? refusal
-            : new IllegalStateException("failed to call " + access.constructor, e);
-      } catch (ReflectiveOperationException e) {
+        return (Object) access.creator().invokeExact(values);
+      } catch (RuntimeException | Error e) {
+        throw e;
+      } catch (Throwable e) {
         throw new IllegalStateException("failed to call " + access.constructor, e);
       }
     }
