@@ -125,12 +125,12 @@ class CriticalServiceReaperTest {
         .brake()
         .update(RemovalBrake.Kind.INSTANCES, List.of(new RemovalBrake.Group("web", 9, 10)));
     agent.time.advance(Duration.ofMinutes(2));
-    Envelope nobody = Envelope.of(Caller.unauthenticated(AuditTrail.NONE), Runnable::run);
+    Envelope anonymous = Envelope.of(Caller.unauthenticated(AuditTrail.NONE), Runnable::run);
     assertThat(
             agent
                 .server
                 .gateway()
-                .execute(nobody, new HeldServices(agent.removals, List.of("web"))))
+                .execute(anonymous, new HeldServices(agent.removals, List.of("web"))))
         .isCompleted();
 
     agent.time.advance(Duration.ofMinutes(177));
