@@ -69,11 +69,9 @@ public final class CommandQueue {
           caller,
           1,
           encoded.length(),
-          () -> {
-            reserved = scope;
-            return proposeCostly(caller, encoded, () -> log.apply(encoded))
-                .whenComplete((_, _) -> reserved = null);
-          });
+          () ->
+              proposeCostly(caller, encoded, () -> reserveAndPropose(scope, encoded))
+                  .whenComplete((_, _) -> reserved = null));
     }
     if (cost < CommandCost.COSTLY) {
       return isAffected(command)
@@ -100,6 +98,12 @@ public final class CommandQueue {
     return scoped
         .run(caller, 1, command.length(), () -> detached(proposal.get()))
         .thenCompose(CommandQueue::resolved);
+  }
+
+  /// Reserves the keys only now, so that no other command waits while this one is in a queue.
+  private CompletableFuture<Outcome> reserveAndPropose(KeyScope scope, Bytes command) {
+    reserved = scope;
+    return log.apply(command);
   }
 
   /// Ends a turn before the outcome is known.
