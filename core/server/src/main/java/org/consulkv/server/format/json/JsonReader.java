@@ -33,13 +33,10 @@ public final class JsonReader {
   /// Counts the values in a body without building them. Malformed JSON has at most that many.
   public static int countValues(byte[] body) {
     int count = 1;
-    boolean inString = false;
     for (int i = 0; i < body.length; i++) {
       byte b = body[i];
       if (b == '"') {
-        inString = !inString;
-      } else if (inString) {
-        i += b == '\\' ? 1 : 0;
+        i = closingQuote(body, i + 1);
       } else if (b == ',' || b == '[' || b == '{') {
         count++;
       } else if ((b == ']' && i > 0 && body[i - 1] == '[')
@@ -48,6 +45,18 @@ public final class JsonReader {
       }
     }
     return count;
+  }
+
+  /// The length of the body if the string does not end.
+  private static int closingQuote(byte[] body, int start) {
+    boolean escaped = false;
+    for (int i = start; i < body.length; i++) {
+      if (body[i] == '"' && !escaped) {
+        return i;
+      }
+      escaped = body[i] == '\\' && !escaped;
+    }
+    return body.length;
   }
 
   /// Builds the value that starts at the current token; the parser limits the depth. Jackson's

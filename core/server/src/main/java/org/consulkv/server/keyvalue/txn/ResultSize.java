@@ -22,28 +22,33 @@ final class ResultSize {
   /// @param requestBytes the length of the request
   static boolean mayExceed(
       long limitBytes, StateView state, TxnCommand transaction, long requestBytes) {
-    boolean writesServices =
-        transaction.operations().stream()
-            .anyMatch(op -> op instanceof TxnOp.ServiceOp && op.writes());
+    boolean writesServices = writesServices(transaction);
     long bytes = 0;
     for (TxnOp operation : transaction.operations()) {
-      bytes +=
-          switch (operation) {
-            case TxnOp.KvOp kv when kv.verb() == KvVerb.GET_TREE -> limitBytes + 1;
-            // Health has the output of any number of checks.
-            case TxnOp.KvOp kv when transaction.details() && mayHaveChecks(state, kv) ->
-                limitBytes + 1;
-            // A check has the tags of its service.
-            case TxnOp.CheckOp(var verb, var check) when verb.writes() ->
-                (writesServices ? requestBytes : 0)
-                    + stored(
-                        state,
-                        new TxnOp.ServiceOp(
-                            CatalogVerb.GET, Service.of(check.node(), check.serviceId(), "", 0)));
-            case TxnOp.KvOp kv when kv.verb().isCheck() -> 0;
-            default -> operation.writes() ? 0 : requestBytes + stored(state, operation);
-          };
+      if (operation instanceof TxnOp.KvOp kv) {
+        // Health has the output of any number of checks.
+        if (kv.verb() == KvVerb.GET_TREE || (transaction.details() && mayHaveChecks(state, kv))) {
+          return true;
+        }
+        bytes += kv.writes() || kv.verb().isCheck() ? 0 : requestBytes + stored(state, kv);
+      } else if (!operation.writes()) {
+        bytes += requestBytes + stored(state, operation);
+      } else if (operation instanceof TxnOp.CheckOp(_, var check)) {
+        // A check has the tags of its service.
+        Service service = Service.of(check.node(), check.serviceId(), "", 0);
+        bytes += writesServices ? requestBytes : 0;
+        bytes += stored(state, new TxnOp.ServiceOp(CatalogVerb.GET, service));
+      }
       if (bytes > limitBytes) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean writesServices(TxnCommand transaction) {
+    for (TxnOp operation : transaction.operations()) {
+      if (operation instanceof TxnOp.ServiceOp && operation.writes()) {
         return true;
       }
     }

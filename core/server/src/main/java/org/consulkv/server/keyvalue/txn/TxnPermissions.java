@@ -81,7 +81,8 @@ final class TxnPermissions {
 
   /// Applies [KvPermissions#confined] to all bindings.
   TxnCommand confined(TxnCommand transaction) {
-    List<TxnOp> operations = transaction.operations().stream().map(this::confined).toList();
+    List<TxnOp> operations = new ArrayList<>(transaction.operations());
+    operations.replaceAll(this::confined);
     return new TxnCommand(operations, transaction.branches(), transaction.details());
   }
 
