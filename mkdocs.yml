@@ -69,6 +69,7 @@ nav:
       - Configuration: reference/configuration.md
       - Metrics: reference/metrics.md
       - What stays compatible: reference/stability.md
+      - Release 1.1 in detail: reference/release-1.1.md
       - Compatibility with Consul: reference/compatibility.md
       - Consul's client agents: reference/consul-agents.md
       - Additions in Consul's releases: reference/consul-releases.md
