@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.consulrpc.method.ConsulMethods;
 import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.consulrpc.wire.JsonBody;
@@ -24,6 +25,13 @@ final class ConsulCaller {
 
   ConsulCaller(TestAgent server) {
     methods = new ConsulMethods(server.agent).forAgents();
+  }
+
+  /// Calls as an agent whose gossip tag has this release, such as `1.16.4`.
+  ConsulCaller(TestAgent server, String release) {
+    methods =
+        new ConsulMethods(server.agent, _ -> ConsulRelease.parse(release).orElseThrow())
+            .forAgents();
   }
 
   List<String> methods() {

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Replays the calls that were recorded between real agents of Consul 1.10.12. A reply must have
-/// the recorded fields with the recorded types, and a value wherever the recorded one has one.
+/// the recorded fields with the recorded types, and a value wherever the recorded one has one. It
+/// may have the fields of later releases, which agents ignore.
 @Timeout(120)
 @ProcessTier
 class RecordedConsulCallsTest {
@@ -253,7 +253,8 @@ class RecordedConsulCallsTest {
   private void compare(Recorded call, @Nullable Object reply) {
     boolean isExcluded =
         call.method.startsWith("AutoConfig.")
-            || (call.caller.equals("server") && Shapes.find(call.method + ".reply").isEmpty());
+            || (call.caller.equals("server")
+                && Shapes.withAllFields(call.method + ".reply").isEmpty());
     if (isExcluded) {
       assertThat(reply).asString().startsWith("consul-kv does not");
     } else if (reply instanceof String error) {
@@ -319,8 +320,7 @@ class RecordedConsulCallsTest {
         problems.add(path + " is nil");
       }
     } else if (expected instanceof MsgMap recorded && actual instanceof MsgMap ours) {
-      if (!(inner instanceof Shape.MapOf)
-          && !Set.copyOf(recorded.names()).equals(Set.copyOf(ours.names()))) {
+      if (!(inner instanceof Shape.MapOf) && !ours.names().containsAll(recorded.names())) {
         problems.add(path + " has " + ours.names() + " instead of " + recorded.names());
       }
       for (String name : recorded.names()) {

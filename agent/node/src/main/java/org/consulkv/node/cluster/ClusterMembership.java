@@ -40,6 +40,7 @@ public final class ClusterMembership implements AutoCloseable {
   private static final int MAX_JOIN_ERRORS = 8;
 
   private final GossipServerDirectory servers;
+  private final AgentReleases releases = new AgentReleases();
   private final MemberEventPublisher events;
   private final String datacenter;
   private final Pool lan;
@@ -102,6 +103,9 @@ public final class ClusterMembership implements AutoCloseable {
   }
 
   private void onPoolEvent(PoolEvent event, boolean inWan) {
+    if (!inWan) {
+      releases.onPoolEvent(event);
+    }
     servers.onPoolEvent(event, inWan);
     events.onPoolEvent(event, inWan);
   }
@@ -152,6 +156,11 @@ public final class ClusterMembership implements AutoCloseable {
   /// The server ports of HashiCorp Consul's servers that are alive in the LAN pool, by name.
   public Map<String, InetSocketAddress> consulServers() {
     return servers.consulServers();
+  }
+
+  /// The releases of HashiCorp Consul's client agents in the LAN pool.
+  public AgentReleases agentReleases() {
+    return releases;
   }
 
   /// Announces this server's mode for the agents of Consul in the LAN pool.

@@ -153,7 +153,7 @@ final class Call extends CallRequest implements Admission {
         method
             .translation
             .answer(this)
-            .thenAccept(reply -> succeed(WireEncoder.encode(method.reply, reply))));
+            .thenAccept(reply -> succeed(WireEncoder.encode(shape(method.replyShape), reply))));
   }
 
   void succeed(Bytes reply) {

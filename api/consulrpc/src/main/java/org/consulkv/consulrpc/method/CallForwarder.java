@@ -57,7 +57,8 @@ final class CallForwarder implements Forward {
         sent.origin(),
         datacenter,
         onlyLeader,
-        sent.hops() + 1);
+        sent.hops() + 1,
+        sent.release());
   }
 
   /// Returns the reply to a forwarded call that has failed.

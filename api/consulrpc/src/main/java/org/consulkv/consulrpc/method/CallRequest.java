@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.consulrpc.wire.JsonBody;
+import org.consulkv.consulrpc.wire.Shape;
+import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
@@ -53,6 +56,16 @@ abstract class CallRequest {
   /// Whether it is decoded on a worker, and only after its caller was authenticated.
   boolean isLong() {
     return sent.request().length() > MemoryBudget.SMALL_BYTES;
+  }
+
+  /// Whether the agent certainly has this release or a later one.
+  boolean isAtLeast(ConsulRelease release) {
+    return sent.release().isAtLeast(release);
+  }
+
+  /// A shape for the reply, with the fields that the agent knows.
+  Shape shape(String name) {
+    return Shapes.of(name, sent.release());
   }
 
   QueryOptions options() {

@@ -79,14 +79,14 @@ final class ConfigMethods {
         "ConfigEntry.Get",
         call ->
             call.read(new ConfigOperations.Get(kind(call), call.required("Name")), ONE)
-                .thenApply(answer -> one(kind(call), answer)));
+                .thenApply(answer -> one(call, kind(call), answer)));
     methods.query(
         "ConfigEntry.List",
         call -> {
           String kind = call.text("Kind").isEmpty() ? "" : kind(call);
           return call.read(
                   new ConfigOperations.OfKind(kind, call.filter(ConfigSelectors.of(kind))), LIST)
-              .thenApply(answer -> list(kind, answer));
+              .thenApply(answer -> list(call, kind, answer));
         });
     methods.query("ConfigEntry.ResolveServiceConfig", ConfigMethods::resolve);
   }
@@ -118,7 +118,7 @@ final class ConfigMethods {
 
   /// The names of the other shapes begin with a capital letter.
   private static Shape shape(String kind) {
-    return Shapes.find(kind)
+    return Shapes.withAllFields(kind)
         .filter(_ -> Character.isLowerCase(kind.charAt(0)))
         .orElseThrow(
             () -> ApiException.refused("invalid config entry kind: " + Excerpts.ends(kind, 64)));
@@ -171,23 +171,23 @@ final class ConfigMethods {
     };
   }
 
-  private static JsonNode one(String kind, Answer answer) {
+  private static JsonNode one(Call call, String kind, Answer answer) {
     Bytes meta = WireEncoder.encode(Shapes.of("ReadMeta"), answer.meta());
     var out = new MsgWriter();
     if (answer.isMissing()) {
       out.text("");
     } else {
-      out.text(kind).append(entry(kind, answer.body().encoded(shape(kind))));
+      out.text(kind).append(entry(kind, answer.body().encoded(call.shape(kind))));
     }
     return wrapped(out.append(meta).toBytes());
   }
 
   /// @param kind empty for all kinds; an agent can decode such a list only if it is empty
-  private static JsonNode list(String kind, Answer answer) {
+  private static JsonNode list(Call call, String kind, Answer answer) {
     Collection<Bytes> entries =
         kind.isEmpty() && answer.body().parts(Shape.Scalar.ANY).isEmpty()
             ? List.of()
-            : answer.body().parts(shape(kind)).values();
+            : answer.body().parts(kind.isEmpty() ? shape(kind) : call.shape(kind)).values();
     var list = new MsgWriter().array(entries.size());
     entries.forEach(entry -> list.append(entry(kind, entry)));
     ObjectNode reply = answer.meta().put("Kind", kind).putPOJO("Entries", list.toBytes());
@@ -232,7 +232,7 @@ final class ConfigMethods {
 
   private static JsonNode resolved(Call call, Answer answer) {
     ObjectNode reply = answer.meta().setAll((ObjectNode) answer.tree());
-    var shape = (Shape.Struct) Shapes.of("ConfigEntry.ResolveServiceConfig.reply");
+    var shape = (Shape.Struct) call.shape("ConfigEntry.ResolveServiceConfig.reply");
     if (!call.field("Upstreams").isEmpty()) {
       return wrapped(WireEncoder.encode(shape, reply));
     }

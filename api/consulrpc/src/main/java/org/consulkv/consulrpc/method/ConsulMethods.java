@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.consulrpc.transport.Snapshots;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.Agent;
+import org.consulkv.node.cluster.AgentReleases;
 import org.consulkv.node.router.LengthPrefixed;
 import org.consulkv.node.takeover.ConsulCalls;
 import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
@@ -46,8 +49,19 @@ public final class ConsulMethods {
 
   /// @param agent a server
   public ConsulMethods(Agent agent) {
+    this(
+        agent,
+        peer ->
+            agent
+                .takeover()
+                .map(it -> it.cluster().agentReleases().at(peer.ip()))
+                .orElse(AgentReleases.UNKNOWN));
+  }
+
+  /// @param releases returns the oldest release that a calling agent may have
+  public ConsulMethods(Agent agent, Function<RpcPeer, ConsulRelease> releases) {
     this.agent = agent;
-    methods = new Methods(agent);
+    methods = new Methods(agent, releases);
     snapshots = new SnapshotMethod(methods);
     KvMethods.addTo(methods);
     CatalogMethods.addTo(methods, new RegisteredProxies(HeapShare.PROXIES::bytes));

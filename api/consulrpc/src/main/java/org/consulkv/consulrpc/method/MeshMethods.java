@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.wire.Shape;
-import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireEncoder;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -147,7 +146,8 @@ final class MeshMethods {
     }
     return call.read(new IntentionReads.Matching(by.equals("source"), services), MATCHES)
         .thenApply(answer -> {
-          Map<String, Bytes> byName = answer.body().parts(new Shape.ListOf(Shapes.of("Intention")));
+          Map<String, Bytes> byName =
+              answer.body().parts(new Shape.ListOf(call.shape("Intention")));
           ObjectNode reply = answer.meta();
           names.forEach(name -> reply.withArrayProperty("Matches").addPOJO(byName.get(name)));
           return reply;

@@ -29,7 +29,7 @@ final class Method {
 
   final String name;
   final Shape request;
-  final Shape reply;
+  final String replyShape;
   final UnknownFields unknown;
   final Translation translation;
 
@@ -59,7 +59,8 @@ final class Method {
     this.writes = writes;
     this.translation = translation;
     request = Shapes.of(name + ".request");
-    reply = Shapes.of(name + ".reply");
+    replyShape = name + ".reply";
+    Shape _ = Shapes.of(replyShape); // fails at the start, and not at the first call
     unknown = new UnknownFields(name, request);
     decoder = encoded -> WireDecoder.decode(request, encoded);
     placement = writes ? Placement.LEADER : Placement.HEALTHY_SERVER;

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.method.Method.Translation;
 import org.consulkv.limits.turns.Turns;
@@ -52,10 +53,12 @@ final class Methods {
           MAX_QUEUED,
           Turns.QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("calls of Consul's agents")));
 
+  private final Function<RpcPeer, ConsulRelease> releases;
   private final Map<String, Method> table = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();
 
-  Methods(Agent agent) {
+  Methods(Agent agent, Function<RpcPeer, ConsulRelease> releases) {
+    this.releases = releases;
     this.agent = agent;
     server = agent.server().orElseThrow();
     AgentConfig config = agent.config();
@@ -120,7 +123,8 @@ final class Methods {
 
   /// Describes a call that [RpcPeer#current] has sent to this server.
   ConsulCall arrived(String method, Bytes request) {
-    return new ConsulCall(method, request, RpcPeer.current(), datacenter, "", false, 0);
+    RpcPeer peer = RpcPeer.current();
+    return new ConsulCall(method, request, peer, datacenter, "", false, 0, releases.apply(peer));
   }
 
   /// Starts a call that another server has forwarded.

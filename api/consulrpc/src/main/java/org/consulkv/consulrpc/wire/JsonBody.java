@@ -9,6 +9,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.consulkv.base.binary.Bytes;
@@ -17,7 +19,6 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
-import org.jspecify.annotations.Nullable;
 
 /// The JSON of a result, which is encoded once for all replies that contain it.
 ///
@@ -39,8 +40,11 @@ public final class JsonBody {
   private static final Bytes NULL = Bytes.utf8("null");
 
   private final Bytes json;
-  private @Nullable Shape shape;
-  private Bytes encoded = Bytes.EMPTY;
+
+  /// One for each form of the shape that agents of different releases have asked for.
+  private final List<Encoding> encodings = new ArrayList<>(1);
+
+  private record Encoding(Shape shape, Bytes bytes) {}
 
   public JsonBody(Bytes json) {
     this.json = json;
@@ -139,10 +143,13 @@ public final class JsonBody {
 
   /// @throws RpcException if the JSON does not have the shape
   public synchronized Bytes encoded(Shape wanted) {
-    if (!wanted.equals(shape)) {
-      encoded = WireEncoder.encode(wanted, parser());
-      shape = wanted;
+    for (Encoding known : encodings) {
+      if (known.shape.equals(wanted)) {
+        return known.bytes;
+      }
     }
+    Bytes encoded = WireEncoder.encode(wanted, parser());
+    encodings.add(new Encoding(wanted, encoded));
     return encoded;
   }
 }

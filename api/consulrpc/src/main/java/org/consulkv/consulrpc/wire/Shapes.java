@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.ports.Invariant;
 
@@ -28,23 +30,74 @@ import org.consulkv.ports.Invariant;
 /// Threading: thread-safe. The table is parsed when the class is loaded.
 public final class Shapes {
   private static final Pattern TOKEN = Pattern.compile("[\\w.-]+|\\S");
-  private static final Map<String, Shape> ALL = new Shapes(read()).parseAll();
+  private static final Pattern SINCE = Pattern.compile("@([\\d.]+)");
+  private static final ConsulRelease OLDEST = new ConsulRelease(0, 0, 0);
+
+  /// The table as each release that has added a field knows it.
+  private static final NavigableMap<ConsulRelease, Map<String, Shape>> BY_RELEASE =
+      parseReleases(read());
+
+  private final ConsulRelease release;
+  private final Map<Shape, Shape> distinct;
 
   private final Map<String, String> texts;
   private final Map<String, Shape> parsed = new HashMap<>();
 
-  private Shapes(Map<String, String> texts) {
+  private Shapes(Map<String, String> texts, ConsulRelease release, Map<Shape, Shape> distinct) {
+    this.distinct = distinct;
+    this.release = release;
     this.texts = texts;
   }
 
+  /// Returns the shape of a request with the fields of all releases, and any other shape with only
+  /// those that every agent gets.
+  ///
   /// @param name such as `Node`, `service-defaults` or `KVS.Get.reply`
   /// @throws IllegalArgumentException if the table has no such entry
   public static Shape of(String name) {
-    return find(name).orElseThrow(() -> new IllegalArgumentException("unknown shape " + name));
+    return of(name, name.endsWith(".request") ? BY_RELEASE.lastKey() : OLDEST);
   }
 
-  public static Optional<Shape> find(String name) {
-    return Optional.ofNullable(ALL.get(name));
+  /// Returns a shape with the fields that an agent of this release gets.
+  ///
+  /// @throws IllegalArgumentException if the table has no such entry
+  public static Shape of(String name, ConsulRelease release) {
+    ConsulRelease known = Objects.requireNonNullElse(BY_RELEASE.floorKey(release), OLDEST);
+    Shape shape = Objects.requireNonNull(BY_RELEASE.get(known)).get(name);
+    if (shape == null) {
+      throw new IllegalArgumentException("unknown shape " + name);
+    }
+    return shape;
+  }
+
+  /// Returns a shape for decoding, with the fields of all releases.
+  public static Optional<Shape> withAllFields(String name) {
+    return Optional.ofNullable(BY_RELEASE.lastEntry().getValue().get(name));
+  }
+
+  static Set<String> names() {
+    return BY_RELEASE.lastEntry().getValue().keySet();
+  }
+
+  /// Parses the table once for each release. Equal shapes are the same object, so that comparing
+  /// them is cheap.
+  private static NavigableMap<ConsulRelease, Map<String, Shape>> parseReleases(
+      Map<String, String> texts) {
+    Set<ConsulRelease> releases = new HashSet<>(Set.of(OLDEST));
+    texts
+        .values()
+        .forEach(text ->
+            SINCE.matcher(text).results().forEach(since -> releases.add(release(since.group(1)))));
+    Map<Shape, Shape> distinct = new HashMap<>();
+    NavigableMap<ConsulRelease, Map<String, Shape>> tables = new TreeMap<>();
+    releases.forEach(
+        release -> tables.put(release, new Shapes(texts, release, distinct).parseAll()));
+    return tables;
+  }
+
+  private static ConsulRelease release(String text) {
+    return ConsulRelease.parse(text + ".0")
+        .orElseThrow(() -> new IllegalStateException("shapes.txt has the invalid release " + text));
   }
 
   private static Map<String, String> read() {
@@ -73,7 +126,7 @@ public final class Shapes {
           .matcher(Objects.requireNonNull(texts.get(name), name))
           .results()
           .forEach(token -> tokens.add(token.group()));
-      shape = type(tokens);
+      shape = distinct.computeIfAbsent(type(tokens), first -> first);
       Invariant.check(tokens.isEmpty(), "shapes.txt has text after the shape %s", name);
       parsed.put(name, shape);
     }
@@ -113,7 +166,10 @@ public final class Shapes {
           if (takes(tokens, "~")) {
             hidden.add(tokens.element());
           }
-          names.add(tokens.remove());
+          String name = tokens.remove();
+          if (!takes(tokens, "@") || release.isAtLeast(release(tokens.remove()))) {
+            names.add(name);
+          }
         } while (takes(tokens, ","));
         Invariant.check(takes(tokens, ":"), "shapes.txt has a field without a type");
         Shape shape = type(tokens);

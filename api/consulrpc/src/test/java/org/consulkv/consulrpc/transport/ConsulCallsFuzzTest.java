@@ -42,7 +42,9 @@ public class ConsulCallsFuzzTest extends FuzzTarget {
       case "yamux" -> connection(named.content(), format -> new YamuxCodec(format, 4));
       case "plain" -> connection(named.content(), PlainCallCodec::new);
       default ->
-          body(Shapes.find(named.name() + ".request").orElse(Shape.Scalar.ANY), named.content());
+          body(
+              Shapes.withAllFields(named.name() + ".request").orElse(Shape.Scalar.ANY),
+              named.content());
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.release.ConsulRelease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,21 @@ class ReplyLossesTest {
     JsonNode sent = WireDecoder.decode(Shapes.of("Intention"), encode("Intention", intention));
 
     assertThat(sent.path("Permissions")).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.7.3, deny", "1.20.0, deny", "1.20.1, allow", "1.21.4, allow", "2.0.0, allow"})
+  void sendsAConditionOnlyToReleasesThatObeyIt(String release, String action) {
+    JsonBody body =
+        json("{'Permissions':" + permissions("allow", "{'Name':'r','Contains':'a'}") + "}");
+    Shape all = Shapes.withAllFields("Intention").orElseThrow();
+    Bytes _ = body.encoded(all); // an encoding for another agent must not be reused
+
+    Bytes sent = body.encoded(Shapes.of("Intention", ConsulRelease.parse(release).orElseThrow()));
+
+    JsonNode first = WireDecoder.decode(all, sent).at("/Permissions/0");
+    assertThat(first.path("Action").asText()).isEqualTo(action);
+    assertThat(first.at("/HTTP/Header/0").has("Contains")).isEqualTo(action.equals("allow"));
   }
 
   @Test

@@ -3,7 +3,9 @@ package org.consulkv.consulrpc.wire;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
@@ -14,6 +16,7 @@ import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.translation.DroppedFields;
+import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.mesh.ca.CaJson;
 import org.consulkv.server.mesh.intention.IntentionJson;
@@ -48,6 +51,57 @@ class ShapesTest {
     assertThat(dropped)
         .contains("UDP", "Targets")
         .allMatch(name -> DroppedFields.toConsul(name).isPresent());
+  }
+
+  @Test
+  void everyFieldThatOlderAgentsLackHasAVerdict() {
+    for (String name : Shapes.names()) {
+      Set<String> newer = paths(Shapes.withAllFields(name).orElseThrow());
+      Set<String> older = paths(Shapes.of(name));
+      newer.removeIf(path ->
+          older.contains(path) || !older.contains(path.substring(0, path.lastIndexOf('.'))));
+
+      assertThat(newer).as(name).allMatch(path -> verdict(path).isPresent());
+    }
+  }
+
+  /// Fails for a new protective field without `@` and its release in shapes.txt.
+  @Test
+  void sendsOnlyTheProtectiveFieldsOfConsul110ToEveryAgent() {
+    List<String> protective =
+        Shapes.names().stream()
+            .filter(name -> !name.endsWith(".request"))
+            .flatMap(name -> paths(Shapes.of(name)).stream().map(path -> name + path))
+            .filter(path -> verdict(path).orElse(Verdict.HARMLESS) != Verdict.HARMLESS)
+            .toList();
+
+    assertThat(protective)
+        .isNotEmpty()
+        .allMatch(path ->
+            path.matches(
+                "ingress-gateway\\.TLS|.*(Permissions?|Match|Definition)\\.HTTP|.*\\.(MaxTokenTTL|BindType)"));
+  }
+
+  private static Optional<Verdict> verdict(String path) {
+    return path.contains(".")
+        ? DroppedFields.toConsul(path.substring(path.lastIndexOf('.') + 1))
+        : Optional.empty();
+  }
+
+  /// All fields, as in `.Proxy.Mode`, and the empty path.
+  private static Set<String> paths(Shape shape) {
+    Set<String> paths = new TreeSet<>(Set.of(""));
+    switch (shape) {
+      case Shape.Scalar _ -> {}
+      case Shape.Nilable(Shape inner) -> paths.addAll(paths(inner));
+      case Shape.ListOf(Shape each) -> paths.addAll(paths(each));
+      case Shape.MapOf(Shape each) -> paths.addAll(paths(each));
+      case Shape.Struct struct ->
+          struct
+              .fields()
+              .forEach((name, field) -> paths(field).forEach(path -> paths.add("." + name + path)));
+    }
+    return paths;
   }
 
   private void compare(JsonType<?> type, Shape shape) {
