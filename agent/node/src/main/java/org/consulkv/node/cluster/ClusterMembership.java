@@ -170,6 +170,16 @@ public final class ClusterMembership implements AutoCloseable {
     lan.announceTakeover(mode, visible);
   }
 
+  /// As [GossipPool#announceSelf], in the LAN pool.
+  public void announceSelf() {
+    lan.await().announceSelf();
+  }
+
+  /// As [GossipPool#announceFailed], in the LAN pool.
+  public void announceFailed(String member) {
+    lan.await().announceFailed(member);
+  }
+
   /// Registers a listener for the names of unknown members that left the LAN pool. It runs on the
   /// gossip loop and must not block.
   public void onUnknownLeft(Consumer<String> listener) {

@@ -1,5 +1,6 @@
 package org.consulkv.node.takeover;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,6 +58,9 @@ public final class ModeController implements AutoCloseable {
   /// Anybody who can gossip can claim to be a server.
   private static final int MAX_PROBES = 64;
 
+  /// About as long as gossip needs to notice a stop.
+  private static final Duration WATCH_AFTER_STOP = Duration.ofSeconds(10);
+
   private static final int MAX_CALLERS = 65_536;
 
   private final ClusterMembership cluster;
@@ -65,6 +71,11 @@ public final class ModeController implements AutoCloseable {
   private final AtomicBoolean updateIsDue = new AtomicBoolean();
   private final AtomicBoolean probing = new AtomicBoolean();
   private final AtomicReference<@Nullable Mode> settled = new AtomicReference<>();
+
+  /// The server ports of those that [#announceStopped] has recently declared failed. A probe finds
+  /// a restart sooner than gossip does.
+  private final Map<String, InetSocketAddress> stopped = new ConcurrentHashMap<>();
+
   private volatile Callers callers = new Callers();
   private volatile ModeChoice decision;
   private volatile boolean visible;
@@ -152,8 +163,9 @@ public final class ModeController implements AutoCloseable {
   /// Records a call of a client agent in Consul's protocol. Does not block.
   ///
   /// @param address the caller's `host:port`
-  public void called(String address) {
-    callers.add(address.substring(0, Math.max(0, address.lastIndexOf(':'))));
+  /// @return whether its answer must be reported to [#answered], because the agent has none yet
+  @CanIgnoreReturnValue
+  public boolean called(String address) {
     // Beside a server of Consul, an agent may call in the moment before this one hides.
     if (settled.get() == null
         && visible
@@ -162,6 +174,16 @@ public final class ModeController implements AutoCloseable {
         && settled.compareAndSet(null, Mode.SERVING)) {
       updateSoon();
     }
+    return !callers.hosts.contains(host(address));
+  }
+
+  /// Records that a client agent has arrived. Does not block.
+  public void answered(String address) {
+    callers.add(host(address));
+  }
+
+  private static String host(String address) {
+    return address.substring(0, Math.max(0, address.lastIndexOf(':')));
   }
 
   List<String> callers() {
@@ -175,16 +197,38 @@ public final class ModeController implements AutoCloseable {
     update();
   }
 
-  /// Contacts Consul's servers at the same time. The future does not fail.
+  /// Declares those servers failed that refused the probe, so that Consul's agents stop trying
+  /// them. Otherwise each of them would fail a request of each agent, until gossip notices the
+  /// stop.
+  void announceStopped(List<ConsulServer> probed) {
+    Map<String, InetSocketAddress> alive = cluster.consulServers();
+    for (ConsulServer server : probed) {
+      InetSocketAddress address = alive.get(server.node());
+      if (address != null && !server.running()) {
+        stopped.put(server.node(), address);
+        Scheduled _ = timers.after(WATCH_AFTER_STOP, () -> stopped.remove(server.node()));
+        cluster.announceFailed(server.node());
+      }
+    }
+  }
+
+  /// Contacts Consul's servers at the same time. Those that were declared failed are in the result
+  /// only if they accept connections again. The future does not fail.
   CompletableFuture<List<ConsulServer>> probe(Optional<RpcTls> tls) {
+    Map<String, InetSocketAddress> alive = cluster.consulServers();
+    SortedMap<String, InetSocketAddress> all = new TreeMap<>(stopped);
+    all.putAll(alive);
     List<CompletableFuture<ConsulServer>> probes =
-        cluster.consulServers().entrySet().stream()
-            .sorted(Map.Entry.comparingByKey())
+        all.entrySet().stream()
             .limit(MAX_PROBES)
             .map(server -> probe(server.getKey(), server.getValue(), tls))
             .toList();
     return CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> probes.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ ->
+            probes.stream()
+                .map(CompletableFuture::join)
+                .filter(server -> server.reachable() || alive.containsKey(server.node()))
+                .toList());
   }
 
   private static CompletableFuture<ConsulServer> probe(
@@ -274,9 +318,13 @@ public final class ModeController implements AutoCloseable {
     if (!hides && visible == wanted && announced.equals(decision.text())) {
       return;
     }
+    boolean switches = wanted && !visible && decision.number() > 0;
     visible = wanted;
     announced = decision.text();
     cluster.announceTakeover(announced, wanted);
+    if (switches) {
+      cluster.announceSelf(); // the agents have no server until they learn of this one
+    }
     if (hides) {
       onHidden.forEach(Runnable::run);
       callers = new Callers();

@@ -57,7 +57,7 @@ public record Takeover(
   ///
   /// @param mode of the server that answers; `off` without `consul_clients.enabled`
   /// @param conflicts as [ModeController#conflicts]
-  /// @param arrived the number of Consul's client agents that are alive and have called a server
+  /// @param arrived the number of Consul's client agents that are alive and have got an answer
   /// @param awaited the names of the others that are alive
   /// @param ownClients the number of this program's client agents that are alive
   public record Status(
@@ -166,6 +166,12 @@ public record Takeover(
     } catch (IOException e) {
       throw new ApiException(ErrorKind.STORAGE, "failed to store the mode: " + e.getMessage(), e);
     }
+    modeController.announceStopped(found);
+  }
+
+  /// Makes all agents forget those of Consul's servers that have stopped.
+  public CompletableFuture<Void> announceStopped() {
+    return modeController.probe(Optional.empty()).thenAccept(modeController::announceStopped);
   }
 
   /// Makes all servers leave their gossip pools and stop, this one last. Fails with an

@@ -3,6 +3,7 @@ package org.consulkv.cli.migrate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -115,6 +116,7 @@ public final class MigrateSwitch extends ClientCommand {
 
   private int goForward(Switch steps, String mode, String token, Terminal terminal)
       throws IOException {
+    OptionalLong pausedNanos = OptionalLong.empty();
     if (mode.equals("serving")) {
       terminal.print("The new servers already serve Consul's agents");
     } else {
@@ -122,12 +124,13 @@ public final class MigrateSwitch extends ClientCommand {
           steps.check(oldServers(token, terminal), reader, overwrite.isOn(), force.isOn());
       if (!dryRun.isOn()) {
         steps.move(old, server -> stop(server, terminal), force.isOn());
+        pausedNanos = OptionalLong.of(old.pausedNanos());
       }
     }
     if (dryRun.isOn()) {
       return passed(terminal);
     }
-    return steps.finish(!keepKey.isOn()) ? ExitCode.OK : ExitCode.FAILED;
+    return steps.finish(!keepKey.isOn(), pausedNanos) ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private int goBack(NewServers ours, String token, Terminal terminal) throws IOException {

@@ -46,6 +46,11 @@ final class NewServers {
         .toList();
   }
 
+  /// Makes the agents forget those of Consul's servers that have stopped.
+  void announceStopped() {
+    api.put(PATH + "/stopped").sendOk().close();
+  }
+
   /// Sets the mode, and waits until every server has adopted it.
   void setMode(String mode, Duration limit) {
     api.put(PATH).param("mode", mode).sendOk().close();

@@ -80,9 +80,14 @@ final class OldCluster {
     }
   }
 
-  /// Saves the final state. The first attempt overlaps with the leader's wait for its followers.
-  void saveFinalState(FileChannel file) throws IOException {
+  /// Saves the state that is probably final, while the leader still waits for its followers.
+  void saveState(FileChannel file) throws IOException {
     saved = save(file);
+  }
+
+  /// Waits until the leader can commit nothing more, and returns whether the last [#saveState] has
+  /// all that it committed. If not, the next one will.
+  boolean awaitFinalState() {
     Requests.await(limit, "for " + leader.name() + " to lose its quorum", this::hasLostQuorum);
     Raft last = leader.raft();
     if (last.lastTerm() != term || votersAtConfirmation > last.quorum()) {
@@ -91,12 +96,10 @@ final class OldCluster {
               + leader.name()
               + " may lack acknowledged writes");
     }
-    if (last.committed() != saved) {
-      saved = save(file);
-    }
+    return last.committed() == saved;
   }
 
-  /// Whether the former leader has committed nothing since [#saveFinalState].
+  /// Whether the former leader has committed nothing since [#saveState].
   boolean isUnchanged() {
     Raft raft = leader.raft();
     return !raft.leads() && raft.lastTerm() == term && raft.committed() == saved;

@@ -23,8 +23,12 @@ import org.consulkv.cli.json.JsonWriter;
 ///
 /// Threading: stateless.
 final class Requests {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(10);
+
+  /// For [#await], during which writes may be paused.
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMillis(100);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
   private static final String KEYRING = "/v1/operator/keyring";
 
   private Requests() {}
@@ -91,20 +95,20 @@ final class Requests {
       if (response.status() != 500) {
         break;
       }
-      pause(MAX_POLL_INTERVAL.toNanos());
+      pause(RETRY_INTERVAL.toNanos());
     }
     return operation.get().sendOk();
   }
 
   /// Polls until the condition holds, and returns false if it does not in time.
-  static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
+  static boolean holdsWithin(Duration limit, Duration maxInterval, BooleanSupplier condition) {
     long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
       long waitedNanos = System.nanoTime() - startNanos;
       if (waitedNanos >= limit.toNanos()) {
         return false;
       }
-      pause(Math.clamp(waitedNanos / 16, POLL_INTERVAL.toNanos(), MAX_POLL_INTERVAL.toNanos()));
+      pause(Math.clamp(waitedNanos / 64, MIN_POLL_INTERVAL.toNanos(), maxInterval.toNanos()));
     }
     return true;
   }
@@ -117,7 +121,7 @@ final class Requests {
   }
 
   static void await(Duration limit, String what, BooleanSupplier condition) {
-    if (!holdsWithin(limit, condition)) {
+    if (!holdsWithin(limit, MAX_POLL_INTERVAL, condition)) {
       throw new CommandError("Timed out after " + GoDuration.format(limit) + " waiting " + what);
     }
   }

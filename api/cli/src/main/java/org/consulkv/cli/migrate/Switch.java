@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.consulkv.cli.client.Client;
@@ -29,7 +30,6 @@ import org.consulkv.cli.snapshot.StateReader;
 record Switch(NewServers ours, Terminal terminal, Duration limit) {
   private static final int FAILED = 4;
   private static final int KEY_BYTES = 32;
-  private static final int NAMED_AGENTS = 20;
 
   /// Changes nothing.
   ///
@@ -139,14 +139,17 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
             + " still standby, confirm that with PUT "
             + NewServers.PATH
             + "?mode=standby. Then start all servers of Consul again. They have all data.");
+    // Rehearses the last step: a server that cannot adopt a mode ends the command before the pause.
+    ours.setMode("standby", limit);
     try (FileChannel file = TemporaryFile.open()) {
-      old.stopFollowers(stop);
-      old.saveFinalState(file);
-      terminal.print("Saved the final state: pause=" + Requests.since(old.pausedNanos()));
-      Requests.upload(ours.api().put("/v1/snapshot").param("force", String.valueOf(force)), file);
+      old.stopFollowers(stop.andThen(_ -> ours.announceStopped()));
+      // No agent uses our servers yet, so the copy need not wait for the proof that it is final.
+      copy(old, file, force);
+      if (!old.awaitFinalState()) {
+        copy(old, file, force);
+      }
     }
-    ours.selectToken();
-    terminal.print("Restored it: pause=" + Requests.since(old.pausedNanos()));
+    terminal.print("Consul has lost its quorum: pause=" + Requests.since(old.pausedNanos()));
     List<String> running = runningExcept(stopped);
     if (!running.stream().allMatch(old.leader().name()::equals) || !old.isUnchanged()) {
       throw new CommandError(
@@ -155,6 +158,13 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
     stop.accept(old.leader());
     ours.setMode("serving", limit);
     terminal.print("Switched: pause=" + Requests.since(old.pausedNanos()));
+  }
+
+  private void copy(OldCluster old, FileChannel file, boolean force) throws IOException {
+    old.saveState(file);
+    Requests.upload(ours.api().put("/v1/snapshot").param("force", String.valueOf(force)), file);
+    ours.selectToken();
+    terminal.print("Copied the state: pause=" + Requests.since(old.pausedNanos()));
   }
 
   /// The names of Consul's servers that may run, except those that were seen to stop.
@@ -175,10 +185,13 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
 
   /// The steps after the switch, which may be repeated.
   ///
+  /// @param pausedNanos when the pause began; empty if an earlier command has switched
   /// @return whether all agents have arrived
-  boolean finish(boolean changeKey) {
+  boolean finish(boolean changeKey, OptionalLong pausedNanos) {
     terminal.print("If this command ends early from here on, run it again. Do not start Consul.");
     requireNoOldServer();
+    ours.announceStopped();
+    boolean arrived = new AgentArrivals(ours, terminal, pausedNanos).await(limit);
     Requests.await(
         limit,
         "for gossip to report Consul's servers as failed",
@@ -192,19 +205,8 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
         terminal.print("Removed " + name + " from the pool");
       }
     }
-    boolean arrived = Requests.holdsWithin(limit, () -> ours.status().list("Awaited").isEmpty());
-    JsonObject status = ours.status();
-    List<String> awaited = Requests.texts(status, "Awaited");
-    terminal.print(
-        String.format(
-            Locale.ROOT,
-            "Agents that have arrived: %d of %d",
-            status.number("Arrived"),
-            status.number("Arrived") + awaited.size()));
-    awaited.stream()
-        .limit(NAMED_AGENTS)
-        .forEach(name -> terminal.error("No call from " + name + " yet; read its log"));
-    JsonObject settings = status.objects("Servers").getFirst().object("State").object("Settings");
+    JsonObject settings =
+        ours.status().objects("Servers").getFirst().object("State").object("Settings");
     if (changeKey && settings.isTrue("GossipEncrypted")) {
       changeKey();
     } else {

@@ -21,6 +21,7 @@ import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.node.takeover.ConsulCalls.ConsulReply;
 import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
@@ -89,8 +90,16 @@ public final class ConsulMethods {
           return name.equals(CertificateMethods.ENROLL) || OF_SERVERS.contains(name)
               ? measured
               : request -> {
-                modeController.ifPresent(it -> it.called(RpcPeer.current().address()));
-                return measured.answer(request);
+                if (modeController.isEmpty()) {
+                  return measured.answer(request);
+                }
+                String address = RpcPeer.current().address();
+                boolean first = modeController.get().called(address);
+                CompletableFuture<Bytes> answer = measured.answer(request);
+                if (first) {
+                  AsyncErrors.whenDone(answer, (_, _) -> modeController.get().answered(address));
+                }
+                return answer;
               };
         };
     RpcMethods port = new RpcMethods(arrivals).behind(agent.rpc().gate()).openTo(CallerRole.AGENT);

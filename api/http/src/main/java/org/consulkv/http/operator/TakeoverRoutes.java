@@ -80,6 +80,11 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         .takes(Parameter.MODE)
         .on("DELETE", Guard.OPERATOR_WRITE, this::retire)
         .describe("retireServers", "Make all paused servers leave the pool and stop");
+    routes
+        .at("/v1/operator/consul-clients/stopped")
+        .with(Route.Trait.FOR_OPERATORS)
+        .on("PUT", Guard.OPERATOR_WRITE, this::announceStopped)
+        .describe("announceStoppedServers", "Declare the stopped servers of Consul failed");
   }
 
   private void status(ApiRequest request) {
@@ -96,6 +101,10 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         Mode.parse(request.query().first(Parameter.MODE))
             .orElseThrow(() -> ApiRequest.badRequest("mode must be standby, serving or paused"));
     request.follow(enabled().choose(mode), _ -> request.ok());
+  }
+
+  private void announceStopped(ApiRequest request) {
+    request.follow(enabled().announceStopped(), _ -> request.ok());
   }
 
   private void retire(ApiRequest request) {

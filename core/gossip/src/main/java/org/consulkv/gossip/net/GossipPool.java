@@ -273,6 +273,18 @@ public final class GossipPool implements AutoCloseable {
     eventLoop.execute(() -> loop.step(new SerfInput.TagsChanged(copy)));
   }
 
+  /// Sends this member's tags directly to every member. It costs a packet for each, so it is only
+  /// for rare changes that cannot wait for gossip.
+  public void announceSelf() {
+    eventLoop.execute(() -> loop.step(new SerfInput.AnnounceSelf()));
+  }
+
+  /// Declares a member failed that is known to have stopped, and sends that directly to every
+  /// member. If the member runs, it refutes that.
+  public void announceFailed(String name) {
+    eventLoop.execute(() -> loop.step(new SerfInput.AnnounceFailed(name)));
+  }
+
   /// Pings a member over TCP, and returns the payload of its ack, which other members cannot forge.
   /// Fails with a [java.net.ConnectException] if nothing accepts connections at its address.
   public CompletableFuture<Bytes> ping(Member member) {

@@ -38,6 +38,12 @@ public sealed interface SerfInput {
   /// Replace this member's tags.
   record TagsChanged(Map<String, String> tags) implements SerfInput {}
 
+  /// Send this member's tags directly to every member, ahead of gossip.
+  record AnnounceSelf() implements SerfInput {}
+
+  /// Declare a member failed without waiting for the failure detector.
+  record AnnounceFailed(String name) implements SerfInput {}
+
   /// Broadcast a user event; [Serf#requireEventFits] checks its length beforehand.
   record FireEvent(String name, Bytes payload, boolean coalesce) implements SerfInput {}
 

@@ -70,6 +70,34 @@ final class MembershipUpdates {
     context.emit(new Updated(self));
   }
 
+  void announceSelf() {
+    if (!leaving) {
+      sendToAll(new Alive(incarnation, self().node()));
+    }
+  }
+
+  void announceFailed(String name) {
+    MemberEntry entry = context.memberList.find(name);
+    if (entry != null && !entry.isGone() && !context.isSelf(entry)) {
+      var update = new Dead(entry.incarnation(), name, context.self);
+      receive(update);
+      sendToAll(update);
+    }
+  }
+
+  /// Costs a packet for each member. The update is also broadcast, which makes up for lost packets.
+  private void sendToAll(SwimMessage.Update update) {
+    for (NodeRecord member : context.memberList.records()) {
+      Node node = member.node();
+      boolean mayRun = member.state() == NodeState.ALIVE || member.state() == NodeState.SUSPECT;
+      if (mayRun && !node.name().equals(context.self)) {
+        context.emit(
+            new SwimEffect.SendPacket(
+                node.address(), node.versions().takesChecksums(), List.of(update)));
+      }
+    }
+  }
+
   void leave() {
     leaving = true;
     receive(new Dead(self().incarnation(), context.self, context.self));

@@ -92,6 +92,8 @@ public final class Swim {
         self = self.withMeta(meta);
         updates.updateSelf(self);
       }
+      case SwimInput.AnnounceSelf _ -> updates.announceSelf();
+      case SwimInput.AnnounceFailed(var name) -> updates.announceFailed(name);
       case Leave _ -> updates.leave();
     }
     return context.takeEffects();

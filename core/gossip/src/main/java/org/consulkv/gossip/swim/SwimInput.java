@@ -23,6 +23,13 @@ public sealed interface SwimInput {
   /// The layer above changed this member's [Node#meta].
   record MetaChanged(Bytes meta) implements SwimInput {}
 
+  /// Send this member's description directly to every member, ahead of gossip.
+  record AnnounceSelf() implements SwimInput {}
+
+  /// Another member is known to have stopped. This is sent directly to every member, ahead of
+  /// gossip. If the member runs, it refutes that.
+  record AnnounceFailed(String name) implements SwimInput {}
+
   /// This member leaves the pool.
   record Leave() implements SwimInput {}
 }

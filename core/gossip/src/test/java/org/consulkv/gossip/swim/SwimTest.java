@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.SwimSimulation.Host;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
@@ -33,6 +34,37 @@ class SwimTest {
     Duration taken = pool.runUntil(() -> pool.allOthersSee(victim, NodeState.DEAD), ofMinutes(2));
     assertThat(taken).isLessThan(detectionBound(pool.hosts.size()));
     assertThat(pool.deaths).containsOnly(victim.name);
+  }
+
+  @SeededTest(runs = 10)
+  void announcesAFailureAndNewTagsToAllWithinOneNetworkDelay(Gen gen) {
+    var pool = settled(gen, 20 + gen.size() / 2);
+    Host sender = pool.hosts.getFirst();
+    Host victim = pool.hosts.getLast();
+    Bytes meta = Bytes.utf8("new");
+
+    victim.running = false;
+    sender.step(new SwimInput.MetaChanged(meta));
+    sender.step(new SwimInput.AnnounceSelf());
+    sender.step(new SwimInput.AnnounceFailed(victim.name));
+    pool.run(ofMillis(3));
+
+    assertThat(pool.allOthersSee(victim, NodeState.DEAD)).isTrue();
+    assertThat(pool.hosts)
+        .filteredOn(host -> host.running)
+        .allMatch(host -> host.swim.find(sender.name).orElseThrow().node().meta().equals(meta));
+  }
+
+  @SeededTest(runs = 10)
+  void refutesAWrongAnnouncementOfItsFailure(Gen gen) {
+    var pool = settled(gen, 3 + gen.size() / 2);
+    Host victim = pool.hosts.getLast();
+
+    pool.hosts.getFirst().step(new SwimInput.AnnounceFailed(victim.name));
+
+    assertThat(pool.deaths).contains(victim.name);
+    pool.run(ofMillis(3));
+    pool.runUntil(pool::allSeeAllAlive, ofSeconds(60));
   }
 
   /// Every member is probed within three rounds, the suspicion lasts at most its maximum time, and
