@@ -148,6 +148,39 @@ class ForwardedConsulCallsTest {
   }
 
   @Test
+  void theAnsweringServerLearnsTheReleaseOfTheAgent() {
+    String token =
+        "{'Token':'%s','Datacenter':'%s','ACLToken':{'TemplatedPolicies':[{'TemplateName':'builtin/dns'}]}}";
+    for (String request : List.of(token.formatted(ROOT, "dc1"), token.formatted(ROOT, "dc2"))) {
+      assertThat(
+              new ConsulCaller(follower, "1.21.4")
+                  .call("ACL.TokenSet", request)
+                  .findValuesAsText("TemplateName"))
+          .containsExactly("builtin/dns");
+      assertThat(new ConsulCaller(follower, "1.16.4").call("ACL.TokenSet", request).fieldNames())
+          .toIterable()
+          .contains("AccessorID")
+          .doesNotContain("TemplatedPolicies");
+    }
+  }
+
+  @Test
+  void collectsTheUsageOfAllDatacenters() {
+    remote.put("/v1/catalog/register?token=" + ROOT, "{\"Node\":\"far\",\"Address\":\"10.0.0.9\"}");
+
+    for (String datacenter : List.of("dc1", "dc2")) {
+      String fields = "'Datacenter':'" + datacenter + "','Global':";
+      JsonNode all = asRoot("Operator.Usage", fields + true).path("Usage");
+
+      assertThat(all.fieldNames()).toIterable().containsExactlyInAnyOrder("dc1", "dc2");
+      assertThat(all.at("/dc2/Nodes").asInt()).isPositive();
+      assertThat(asRoot("Operator.Usage", fields + false).path("Usage").fieldNames())
+          .toIterable()
+          .containsExactly(datacenter);
+    }
+  }
+
+  @Test
   void relaysTheErrorsOfTheLeader() {
     assertThat(
             caller.call("KVS.Apply", "{'Op':'set','DirEnt':{'Key':'YQ=='}}").path("Error").asText())

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.config.AgentConfig;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
@@ -40,6 +42,18 @@ import org.consulkv.state.acl.Token;
 /// endpoints.
 final class AclMethods {
   private static final Writer<Optional<TokenView>> TOKEN = Answer.orNil(AclJson.TOKEN::write);
+
+  private static final Writer<Optional<TokenReads.ExpandedToken>> EXPANDED =
+      Answer.orNil(AclJson.EXPANDED_TOKEN::write);
+
+  /// The fields of an expanded token that a reply has beside the token.
+  private static final List<String> EXPANSION =
+      List.of(
+          "ExpandedPolicies",
+          "ExpandedRoles",
+          "AgentACLDefaultPolicy",
+          "AgentACLDownPolicy",
+          "ResolvedByAgent");
 
   private AclMethods() {}
 
@@ -105,8 +119,7 @@ final class AclMethods {
   private static CompletableFuture<ObjectNode> readToken(Call call) {
     CompletableFuture<Answer> read =
         switch (call.text("TokenIDType")) {
-          case "accessor" ->
-              call.read(new TokenReads.Get(id(call.field("TokenID"), "token")), TOKEN);
+          case "accessor" -> tokenByAccessor(call);
           case "secret" -> ownToken(call);
           default -> throw call.unknown("TokenIDType");
         };
@@ -121,14 +134,30 @@ final class AclMethods {
         // The agent ignores the rules of a token from before Consul 1.4 unless it has a type.
         found.put("Type", found.has("Rules") ? "client" : "");
         reply.put("Redacted", found.path("SecretID").asText().equals("<hidden>"));
+        EXPANSION.stream().filter(found::has).forEach(name -> reply.set(name, found.remove(name)));
         reply.set("Token", found);
       }
       return reply;
     });
   }
 
+  private static CompletableFuture<Answer> tokenByAccessor(Call call) {
+    AclId accessor = id(call.field("TokenID"), "token");
+    if (!call.flag("Expanded")) {
+      return call.read(new TokenReads.Get(accessor), TOKEN);
+    }
+    AgentConfig config = call.agent().config();
+    var policy =
+        new TokenReads.AgentPolicy(
+            config.node().name(), config.acl().defaultPolicy(), config.acl().downPolicy());
+    return call.read(new TokenReads.Expand(accessor, policy), EXPANDED);
+  }
+
   /// Only a token that exists can wait for changes, and its deletion ends the wait.
   private static CompletableFuture<Answer> ownToken(Call call) {
+    if (call.flag("Expanded")) {
+      throw ApiException.refused("Expanded: read the token by its accessor, with acl:read");
+    }
     var own = new TokenReads.Own(call.secret());
     return call.readNow(own, TOKEN)
         .thenCompose(now -> {

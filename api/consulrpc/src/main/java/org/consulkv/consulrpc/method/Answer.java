@@ -14,7 +14,9 @@ import org.consulkv.server.format.json.JsonType.Writer;
 import org.jspecify.annotations.Nullable;
 
 /// The result of an operation, as the material of a reply.
-record Answer(long index, ReplicaStatus.Contact contact, JsonBody body) {
+///
+/// @param filtered whether the caller is told that its permissions have removed something
+record Answer(long index, ReplicaStatus.Contact contact, JsonBody body, boolean filtered) {
   static final ReplicaStatus.Contact CURRENT = new ReplicaStatus.Contact(true, Duration.ZERO);
 
   /// Writes nil for a missing value.
@@ -49,7 +51,8 @@ record Answer(long index, ReplicaStatus.Contact contact, JsonBody body) {
   }
 
   ObjectNode meta() {
-    return meta(index, contact);
+    ObjectNode meta = meta(index, contact);
+    return filtered ? meta.put("ResultsFilteredByACLs", true) : meta;
   }
 
   boolean isMissing() {

@@ -229,7 +229,11 @@ final class Call extends CallRequest implements Admission {
   ///
   /// @param writer a constant or a record, so that equal reads share their result
   <T> CompletableFuture<Answer> read(Read<T> read, Writer<T> writer) {
-    return read(read, waitingOptions(), new Result.Encoder<>(writer), result -> result);
+    return read(
+        read,
+        waitingOptions(),
+        new Result.Encoder<>(writer, !selectsByContent()),
+        result -> result);
   }
 
   /// As [#read(Read, Writer)], if calls that share the read need different parts of its value.
@@ -251,7 +255,8 @@ final class Call extends CallRequest implements Admission {
 
   /// As [#read(Read, Writer)], without a wait for changes.
   <T> CompletableFuture<Answer> readNow(Read<T> read, Writer<T> writer) {
-    return read(read, options(), new Result.Encoder<>(writer), result -> result);
+    return read(
+        read, options(), new Result.Encoder<>(writer, !selectsByContent()), result -> result);
   }
 
   private <T, R> CompletableFuture<Answer> read(
@@ -318,7 +323,7 @@ final class Call extends CallRequest implements Admission {
         .thenCompose(value -> {
           var answer = new CompletableFuture<Answer>();
           deliver(
-              new Indexed<>(1, new Result.Encoder<>(writer).encode(value, false)),
+              new Indexed<>(1, new Result.Encoder<>(writer, false).encode(value, false)),
               envelope().freshness(),
               answer);
           return answer;
@@ -345,7 +350,8 @@ final class Call extends CallRequest implements Admission {
     failWith(
         body.thenAccept(written -> {
           if (!running.isDone()) {
-            to.complete(new Answer(result.index(), contact, written));
+            boolean filtered = result.value().filtered && !secret().isEmpty();
+            to.complete(new Answer(result.index(), contact, written, filtered));
           }
         }));
   }

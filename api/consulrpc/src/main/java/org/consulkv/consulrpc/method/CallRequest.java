@@ -78,6 +78,15 @@ abstract class CallRequest {
         consistency, QueryOptions.ANY_AGE, 0, QueryOptions.NEVER, 0, 0, queryBytes);
   }
 
+  /// Whether the request selects by content. Its reply must then not say that permissions have
+  /// removed something, or the caller would learn whether hidden data matches.
+  boolean selectsByContent() {
+    return request().has("Filter")
+        || request().has("TagFilter")
+        || request().has("ServiceAddress")
+        || !field("NodeMetaFilters").isEmpty();
+  }
+
   boolean blocks() {
     return head().has("MinQueryIndex");
   }

@@ -18,6 +18,7 @@ import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.overview.DumpReads;
 import org.consulkv.server.discovery.overview.NodeSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
+import org.consulkv.server.discovery.overview.StatusCounts;
 import org.consulkv.server.discovery.overview.Topology;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -52,6 +53,9 @@ final class MeshMethods {
   private static final Writer<Compiled> CHAIN =
       (json, compiled) -> ConfigJson.write(json, compiled.chain());
   private static final Writer<DumpReads.Dump> DUMP = DumpReads.Dump.JSON::write;
+
+  private static final Writer<DumpReads.Dump> INSTANCES =
+      DumpReads.Dump.JSON.without("Gateways")::write;
 
   private MeshMethods() {}
 
@@ -200,16 +204,22 @@ final class MeshMethods {
         "Dump",
         Answer.nilIfEmpty(nodes),
         call -> new OverviewReads.OneNode(call.required("Node")));
-    methods.read(
+    methods.query(
         "Internal.ServiceDump",
-        WireEncoder.INLINE,
-        DUMP,
         call ->
-            new DumpReads.Services(
-                call.flag("UseServiceKind")
-                    ? Optional.of(call.text("ServiceKind"))
-                    : Optional.empty(),
-                call.filter(CatalogSelectors.HEALTH)));
+            call.read(
+                    new DumpReads.Services(
+                        call.flag("UseServiceKind")
+                            ? Optional.of(call.text("ServiceKind"))
+                            : Optional.empty(),
+                        call.filter(CatalogSelectors.HEALTH)),
+                    call.flag("NodesOnly") ? INSTANCES : DUMP)
+                .thenApply(Answer::inline));
+    methods.read(
+        "Internal.CatalogOverview",
+        WireEncoder.INLINE,
+        StatusCounts.JSON::write,
+        _ -> new OverviewReads.Counts());
     methods.read(
         "Internal.GatewayServiceDump",
         "Dump",

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
@@ -15,6 +16,7 @@ import org.consulkv.node.event.UserEvent;
 import org.consulkv.server.Capabilities;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.autopilot.AutopilotOperations;
+import org.consulkv.server.cluster.autopilot.ClusterHealth;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.engine.error.ApiException;
@@ -49,9 +51,7 @@ final class OperatorMethods {
     var unknown = new UnknownFields("Internal.EventFire", Shapes.of("Event"));
     methods.write("Internal.EventFire", call -> fire(call, unknown)).onAnyServer();
     methods.write("Internal.KeyringOperation", OperatorMethods::keyring).onAnyServer();
-    methods.query(
-        "Operator.RaftGetConfiguration",
-        call -> call.run(new RaftOperations.Configuration(raft), RaftConfiguration.JSON::write));
+    methods.query("Operator.RaftGetConfiguration", OperatorMethods::raftConfiguration);
     methods.write(
         "Operator.RaftRemovePeerByID",
         call ->
@@ -83,6 +83,7 @@ final class OperatorMethods {
                     call.run(new AutopilotOperations.State(server.autopilot())),
                     AutopilotJson.STATE::write)
                 .thenApply(answer -> state(answer.tree())));
+    methods.query("Operator.Usage", UsageMethod::answer);
   }
 
   /// The agent has given the event its id, and has returned it to its client. Only the name of the
@@ -130,6 +131,32 @@ final class OperatorMethods {
             call.secret());
     return call.answer(call.agent().keyrings().runOrFail(request), KeyringReport.JSON.list()::write)
         .thenApply(answer -> lists ? answer.as("Responses") : answer.meta());
+  }
+
+  /// Agents of Consul 1.16 show how far each server lags. Only the leader knows that, and a stale
+  /// read must work without one.
+  private static CompletableFuture<JsonNode> raftConfiguration(Call call) {
+    Capabilities server = call.capabilities();
+    CompletableFuture<JsonNode> configuration =
+        call.answer(
+                call.run(new RaftOperations.Configuration(server.raft())),
+                RaftConfiguration.JSON::write)
+            .thenApply(Answer::tree);
+    if (call.flag("AllowStale") || !call.isAtLeast(ConsulRelease.line(16))) {
+      return configuration;
+    }
+    return configuration.thenCompose(reply ->
+        call.run(new AutopilotOperations.Health(server.autopilot()))
+            .thenApply(health -> withLastIndexes(reply, health)));
+  }
+
+  private static JsonNode withLastIndexes(JsonNode configuration, ClusterHealth health) {
+    for (JsonNode peer : configuration.path("Servers")) {
+      health.servers().stream()
+          .filter(server -> server.id().equals(peer.path("ID").asText()))
+          .forEach(server -> ((ObjectNode) peer).put("LastIndex", server.lastIndex()));
+    }
+    return configuration;
   }
 
   private static CompletableFuture<JsonNode> configure(Call call) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Result implements QueryEvaluator.Measured {
   private static final long MAX_BYTES = Math.min(HeapShare.OUTPUT.bytes() / 4, 32L << 20);
 
+  /// Whether something was left out that the caller may not read.
+  final boolean filtered;
+
   private final Json.Content content;
   private volatile long valueBytes;
   private boolean isLong;
@@ -33,14 +36,19 @@ final class Result implements QueryEvaluator.Measured {
   private @Nullable WeakReference<JsonBody> longBody;
 
   /// Equal reads share their result if they also have an equal writer.
-  record Encoder<T>(Writer<T> writer) implements ResultEncoder<T, Result> {
+  record Encoder<T>(Writer<T> writer, boolean reportsRemoval) implements ResultEncoder<T, Result> {
     @Override
     public Result encode(T value, boolean filtered) {
-      return new Result(json -> writer.write(json, value));
+      return new Result(json -> writer.write(json, value), filtered);
     }
   }
 
   Result(Json.Content content) {
+    this(content, false);
+  }
+
+  private Result(Json.Content content, boolean filtered) {
+    this.filtered = filtered;
     this.content = content;
   }
 

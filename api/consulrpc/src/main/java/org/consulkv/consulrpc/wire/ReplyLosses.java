@@ -16,6 +16,7 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.translation.DroppedFields;
 import org.consulkv.server.format.translation.DroppedFields.Verdict;
+import org.consulkv.server.security.acl.PolicyTemplate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +59,7 @@ final class ReplyLosses {
   /// Reads a permission of an intention. If the agent would miss a condition, the result denies all
   /// requests that the permission could match. Omitting it instead would lose a denial.
   static JsonNode permission(JsonParser json) throws IOException {
-    JsonNode permission =
-        new JsonBody(Bytes.owning(Json.bytes(false, out -> out.copyCurrentStructure(json)))).tree();
+    JsonNode permission = tree(json);
     if (permission.at("/HTTP/Header") instanceof ArrayNode headers) {
       for (int i = headers.size() - 1; i >= 0; i--) {
         if (headers.get(i) instanceof ObjectNode header && losesCondition(header)) {
@@ -73,6 +73,22 @@ final class ReplyLosses {
       }
     }
     return permission;
+  }
+
+  /// Whether the agent could not process an element of a list. It panics on a template that it
+  /// lacks, and on missing variables. Only an imported snapshot can contain the latter.
+  static boolean omits(Shape.Struct struct, JsonNode element) {
+    return struct.values().entrySet().stream()
+            .anyMatch(field -> !field.getValue().contains(element.path(field.getKey()).asText()))
+        || PolicyTemplate.find(element.path("TemplateName").asText())
+            .filter(template -> !template.accepts(element.at("/TemplateVariables/Name").asText()))
+            .isPresent();
+  }
+
+  /// Reads the current value, which must be short.
+  static JsonNode tree(JsonParser json) {
+    return new JsonBody(Bytes.owning(Json.bytes(false, out -> out.copyCurrentStructure(json))))
+        .tree();
   }
 
   private static boolean losesCondition(ObjectNode header) throws IOException {

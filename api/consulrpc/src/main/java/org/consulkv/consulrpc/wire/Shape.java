@@ -31,12 +31,14 @@ public sealed interface Shape {
   record Nilable(Shape value) implements Shape {}
 
   /// @param hidden the fields that the HTTP API does not accept
-  record Struct(Map<String, Shape> fields, Set<String> hidden) implements Shape {
+  /// @param values for some fields, the only texts that an element of a list in a reply may have
+  record Struct(Map<String, Shape> fields, Set<String> hidden, Map<String, Set<String>> values)
+      implements Shape {
     /// The same with another shape for one field.
     public Struct with(String name, Shape shape) {
       Map<String, Shape> changed = new TreeMap<>(fields);
       changed.put(name, shape);
-      return new Struct(changed, hidden);
+      return new Struct(changed, hidden, values);
     }
   }
 }

@@ -29,7 +29,7 @@ import org.consulkv.ports.Invariant;
 ///
 /// Threading: thread-safe. The table is parsed when the class is loaded.
 public final class Shapes {
-  private static final Pattern TOKEN = Pattern.compile("[\\w.-]+|\\S");
+  private static final Pattern TOKEN = Pattern.compile("[\\w./-]+|\\S");
   private static final Pattern SINCE = Pattern.compile("@([\\d.]+)");
   private static final ConsulRelease OLDEST = new ConsulRelease(0, 0, 0);
 
@@ -157,6 +157,7 @@ public final class Shapes {
   private Shape.Struct struct(Deque<String> tokens) {
     Map<String, Shape> fields = new TreeMap<>();
     Set<String> hidden = new HashSet<>();
+    Map<String, Set<String>> values = new HashMap<>();
     while (!takes(tokens, "}")) {
       if (takes(tokens, "+")) {
         fields.putAll(((Shape.Struct) named(tokens.remove())).fields());
@@ -166,18 +167,31 @@ public final class Shapes {
           if (takes(tokens, "~")) {
             hidden.add(tokens.element());
           }
-          String name = tokens.remove();
-          if (!takes(tokens, "@") || release.isAtLeast(release(tokens.remove()))) {
-            names.add(name);
-          }
+          knownName(tokens).ifPresent(names::add);
         } while (takes(tokens, ","));
         Invariant.check(takes(tokens, ":"), "shapes.txt has a field without a type");
         Shape shape = type(tokens);
         names.forEach(name -> fields.put(name, shape));
+        if (takes(tokens, "(")) {
+          Set<String> known = new HashSet<>();
+          while (!takes(tokens, ")")) {
+            knownName(tokens).ifPresent(known::add);
+          }
+          names.forEach(name -> values.put(name, Set.copyOf(known)));
+        }
       }
       boolean _ = takes(tokens, ";");
     }
-    return new Shape.Struct(Collections.unmodifiableMap(fields), Set.copyOf(hidden));
+    return new Shape.Struct(
+        Collections.unmodifiableMap(fields), Set.copyOf(hidden), Map.copyOf(values));
+  }
+
+  /// Reads a name; empty if it is marked with a later release.
+  private Optional<String> knownName(Deque<String> tokens) {
+    String name = tokens.remove();
+    return takes(tokens, "@") && !release.isAtLeast(release(tokens.remove()))
+        ? Optional.empty()
+        : Optional.of(name);
   }
 
   private static boolean takes(Deque<String> tokens, String expected) {

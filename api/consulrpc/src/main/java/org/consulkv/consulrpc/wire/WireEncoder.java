@@ -185,7 +185,15 @@ public final class WireEncoder {
     int start = out.length();
     int count = 0;
     while (json.nextToken() != JsonToken.END_ARRAY) {
-      value(element, json);
+      if (element instanceof Shape.Struct struct && !struct.values().isEmpty()) {
+        JsonNode tree = ReplyLosses.tree(json);
+        if (ReplyLosses.omits(struct, tree)) {
+          continue;
+        }
+        out.append(encode(struct, tree));
+      } else {
+        value(element, json);
+      }
       count++;
     }
     out.insert(start, new MsgWriter().array(count).toBytes());

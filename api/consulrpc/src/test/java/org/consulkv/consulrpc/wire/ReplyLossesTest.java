@@ -89,6 +89,20 @@ class ReplyLossesTest {
         .hasMessageContaining(field);
   }
 
+  /// An imported snapshot may contain what a write would refuse.
+  @Test
+  void omitsTheTemplatesOnWhichAnAgentWouldPanic() {
+    Shape role = Shapes.of("Role", ConsulRelease.line(21));
+    String dns = "{'TemplateName':'builtin/dns'}";
+    String stored =
+        "{'TemplatedPolicies':[{'TemplateName':'builtin/later'},{'TemplateName':'builtin/node'},"
+            + dns
+            + "]}";
+
+    assertThat(json(stored).encoded(role))
+        .isEqualTo(json("{'TemplatedPolicies':[" + dns + "]}").encoded(role));
+  }
+
   @Test
   void dropsHarmlessAndEmptyFields() {
     assertThat(encode("mesh", "{'TLS':{'Incoming':{}},'ValidateClusters':true,'Meta':{'TLS':'a'}}"))

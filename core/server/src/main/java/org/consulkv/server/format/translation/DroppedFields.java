@@ -68,7 +68,7 @@ public final class DroppedFields {
           // These concern the agent's cache.
           harmless("UseCache MaxAge MustRevalidate StaleIfError MaxStaleDuration"),
           // These permit a shorter answer, or change only its order.
-          harmless("AllowNotModifiedResponse NodesOnly NodePartition DisableNode"),
+          harmless("AllowNotModifiedResponse NodePartition DisableNode"),
           // No sameness group exists, and servers assign these indexes.
           harmless("WithSamenessGroups CreateIndex LockIndex"));
 
