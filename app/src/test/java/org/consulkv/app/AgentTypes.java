@@ -71,6 +71,36 @@ final class AgentTypes {
     return out.toBytes();
   }
 
+  /// Returns one value for each scalar field of a type, by its path. Only that field is not empty.
+  Map<String, JsonNode> withSingleFields(String type) {
+    return withSingleFields(named(type), "");
+  }
+
+  private static Map<String, JsonNode> withSingleFields(Type type, String path) {
+    Map<String, JsonNode> values = new TreeMap<>();
+    switch (type) {
+      case Scalar(String name) when name.equals("time") -> {}
+      case Scalar(String name) ->
+          values.put(
+              path,
+              zero(name).isNumber()
+                  ? NODES.numberNode(1)
+                  : zero(name).isBoolean() ? NODES.booleanNode(true) : NODES.textNode("x"));
+      case Nilable(Type inner) -> values.putAll(withSingleFields(inner, path));
+      case ListOf(Type element) ->
+          withSingleFields(element, path)
+              .forEach((name, value) -> values.put(name, NODES.arrayNode().add(value)));
+      case MapOf(Type element) ->
+          withSingleFields(element, path)
+              .forEach((name, value) -> values.put(name, NODES.objectNode().set("x", value)));
+      case Struct(Map<String, Type> fields) ->
+          fields.forEach((key, field) ->
+              withSingleFields(field, path + "." + key)
+                  .forEach((name, value) -> values.put(name, NODES.objectNode().set(key, value))));
+    }
+    return values;
+  }
+
   private JsonNode complete(Type type, String path, JsonNode value, boolean strict) {
     boolean isNil = value.isNull() || value.isMissingNode();
     return switch (type) {

@@ -28,7 +28,7 @@ final class ImitatedAgent {
 
   /// @param token for the requests that name none
   ImitatedAgent(TestAgent server, int minor, String token) {
-    this(new ConsulCaller(server), minor, token);
+    this(new ConsulCaller(server, "1." + minor + ".4"), minor, token);
   }
 
   ImitatedAgent(ConsulCaller caller, int minor, String token) {

@@ -120,6 +120,27 @@ class SubscriptionsTest {
   }
 
   @Test
+  void sendsLocalitiesAndTheDefinitionsOfNewerChecks() throws Exception {
+    put(
+        "catalog/register",
+        """
+        {"Node": "n", "Address": "10.0.0.1", "Locality": {"Region": "r", "Zone": "z"},
+         "Service": {"Service": "web", "Locality": {"Zone": "y"}},
+         "Check": {"Name": "c", "Definition": {"H2PingUseTLS": true, "UDP": "u", "OSService": "o",
+           "TCPUseTLS": true, "SessionName": "s"}}}
+        """);
+
+    List<String> fields = content(client.subscribe(request("web", ROOT).toByteArray()).event());
+
+    assertThat(fields).contains(".10.2.1.10 = 0a017212017a", ".10.2.2.19 = 120179");
+    assertThat(fields)
+        .filteredOn(line -> line.startsWith(".10.2.3.10 "))
+        .singleElement()
+        .asString()
+        .endsWith("a80101" + "ba010175" + "c201016f" + "c80101" + "d2010173");
+  }
+
+  @Test
   void sendsTheRecordedEventsOfAService() throws Exception {
     String node =
         """

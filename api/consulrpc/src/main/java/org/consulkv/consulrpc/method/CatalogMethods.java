@@ -40,6 +40,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -52,19 +53,25 @@ final class CatalogMethods {
 
   private CatalogMethods() {}
 
-  static void addTo(Methods methods, RegisteredProxies proxies) {
-    addAntiEntropy(methods, proxies);
+  static void addTo(Methods methods, RegisteredProxies proxies, EmptyValues empty) {
+    addAntiEntropy(methods, proxies, empty);
     addCatalog(methods);
     addHealth(methods);
     addCoordinates(methods);
   }
 
   /// An agent compares what it reads here with what it has registered; nil and empty differ.
-  private static void addAntiEntropy(Methods methods, RegisteredProxies proxies) {
+  private static void addAntiEntropy(
+      Methods methods, RegisteredProxies proxies, EmptyValues empty) {
     methods
         .write("Catalog.Register", CatalogMethods::register)
         .withBodies()
-        .onSuccess(call -> remember(call, proxies));
+        .onSuccess(call -> {
+          remember(call, proxies);
+          if (!call.isRemote()) {
+            empty.remember(call.request());
+          }
+        });
     methods.write(
         "Catalog.Deregister",
         call ->
@@ -74,12 +81,20 @@ final class CatalogMethods {
     JsonMapping<Service> service =
         CatalogJson.STORED_SERVICE
             .always("TaggedAddresses")
+            .without("Locality")
+            .computed("Locality", JsonTypes.DOCUMENT, empty::locality)
             .without("Proxy")
             .computed("Proxy", JsonTypes.DOCUMENT, proxies::json);
+    JsonMapping<Node> node =
+        CatalogJson.NODE
+            .without("Locality")
+            .computed("Locality", JsonTypes.DOCUMENT, empty::locality);
+    JsonMapping<Check> check =
+        CatalogJson.STORED_CHECK
+            .without("Definition")
+            .computed("Definition", JsonTypes.DOCUMENT, empty::definition);
     JsonMapping<NodeServices> asRegistered =
-        JsonMapping.of(NodeServices.class)
-            .field("Node", CatalogJson.NODE)
-            .field("Services", service.list());
+        JsonMapping.of(NodeServices.class).field("Node", node).field("Services", service.list());
     methods.read(
         "Catalog.NodeServiceList",
         "NodeServices",
@@ -88,7 +103,7 @@ final class CatalogMethods {
     methods.read(
         "Health.NodeChecks",
         "HealthChecks",
-        CatalogJson.STORED_CHECK.list()::write,
+        check.list()::write,
         call -> checks(call, new CheckSelection.OnNode(call.required("Node"))));
   }
 

@@ -65,7 +65,10 @@ public final class ConsulMethods {
     methods = new Methods(agent, releases);
     snapshots = new SnapshotMethod(methods);
     KvMethods.addTo(methods);
-    CatalogMethods.addTo(methods, new RegisteredProxies(HeapShare.PROXIES::bytes));
+    CatalogMethods.addTo(
+        methods,
+        new RegisteredProxies(() -> HeapShare.PROXIES.bytes() / 8 * 7),
+        new EmptyValues(() -> HeapShare.PROXIES.bytes() / 8));
     QueryMethods.addTo(methods);
     AclMethods.addTo(methods);
     OperatorMethods.addTo(methods);

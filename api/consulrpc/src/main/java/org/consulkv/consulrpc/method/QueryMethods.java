@@ -54,6 +54,11 @@ final class QueryMethods {
   private static CompletableFuture<JsonNode> change(Call call) {
     ObjectNode fields = call.fields("Query");
     JsonNode id = fields.path("ID");
+    if (fields.at("/Service/Failover/Targets").findValue("Peer") != null) {
+      throw ApiException.refused(
+          "Query.Service.Failover.Targets.Peer: consul-kv excludes cluster peering; name a"
+              + " datacenter");
+    }
     return switch (call.text("Op")) {
       case "create" ->
           call.run(

@@ -34,7 +34,7 @@ final class UnknownFields {
     this.request = request;
   }
 
-  /// Returns its argument.
+  /// Returns its argument, without the fields that name the default partition or namespace.
   ///
   /// @param decoded has no unknown fields that are empty
   /// @throws ApiException if a field must not be ignored
@@ -50,10 +50,15 @@ final class UnknownFields {
       case Shape.ListOf(Shape element) -> value.forEach(each -> visit(element, each, path));
       case Shape.MapOf(Shape element) -> value.forEach(each -> visit(element, each, path));
       case Shape.Struct struct -> {
-        for (Map.Entry<String, JsonNode> field : value.properties()) {
+        for (var fields = value.properties().iterator(); fields.hasNext(); ) {
+          Map.Entry<String, JsonNode> field = fields.next();
           Shape known = struct.fields().get(field.getKey());
           if (known == null) {
-            decide(path, field.getKey(), field.getValue());
+            if (namesTheDefault(field)) {
+              fields.remove();
+            } else {
+              decide(path, field.getKey());
+            }
           } else if (field.getValue().isContainerNode()) {
             visit(known, field.getValue(), path + field.getKey() + ".");
           }
@@ -62,12 +67,16 @@ final class UnknownFields {
     }
   }
 
-  private void decide(String path, String name, JsonNode value) {
+  private static boolean namesTheDefault(Map.Entry<String, JsonNode> field) {
+    return field.getValue().asText().equals("default")
+        && DroppedFields.fromConsul(field.getKey()).equals(Optional.of(Verdict.ONLY_DEFAULT));
+  }
+
+  private void decide(String path, String name) {
     Optional<Verdict> verdict = DroppedFields.fromConsul(name);
     if (verdict.isEmpty()) {
       reportOnce(path + Excerpts.ends(name, MAX_NAME_CHARS));
-    } else if (verdict.get() != Verdict.HARMLESS
-        && !(verdict.get() == Verdict.ONLY_DEFAULT && value.asText().equals("default"))) {
+    } else if (verdict.get() != Verdict.HARMLESS) {
       throw ApiException.refused(path + name + ": consul-kv excludes this feature");
     }
   }

@@ -53,12 +53,8 @@ final class InstanceMessage {
   private static final Type INDEXES = Message.EMPTY.with(1, "CreateIndex").with(2, "ModifyIndex");
   private static final Type GATEWAY = Message.EMPTY.with(1, "Mode");
 
-  private static final Type CONFIG =
-      (out, number, value) -> {
-        if (value.isObject()) {
-          STRUCT.write(out, number, value);
-        }
-      };
+  private static final Type CONFIG = unlessNil(STRUCT);
+  private static final Type LOCALITY = unlessNil(Message.EMPTY.with(1, "Region").with(2, "Zone"));
 
   private static final Type NODE =
       Message.EMPTY
@@ -68,7 +64,8 @@ final class InstanceMessage {
           .with(4, "Datacenter")
           .with(5, "TaggedAddresses", map(TEXT))
           .with(6, "Meta", map(TEXT))
-          .with(7, "", INDEXES);
+          .with(7, "", INDEXES)
+          .with(10, "Locality", LOCALITY);
 
   private static final Type UPSTREAM =
       Message.EMPTY
@@ -123,7 +120,8 @@ final class InstanceMessage {
           .with(14, "", INDEXES)
           .with(15, "TaggedAddresses", map(Message.EMPTY.with(1, "Address").with(2, "Port")))
           .with(16, "", Message.EMPTY)
-          .with(17, "SocketPath");
+          .with(17, "SocketPath")
+          .with(19, "Locality", LOCALITY);
 
   private static final Type DEFINITION =
       Message.EMPTY
@@ -147,7 +145,12 @@ final class InstanceMessage {
           .with(18, "Body")
           .with(19, "TLSServerName")
           .with(20, "H2PING")
-          .with(22, "DisableRedirects");
+          .with(21, "H2PingUseTLS")
+          .with(22, "DisableRedirects")
+          .with(23, "UDP")
+          .with(24, "OSService")
+          .with(25, "TCPUseTLS")
+          .with(26, "SessionName");
 
   private static final Type CHECK =
       Message.EMPTY
@@ -205,6 +208,14 @@ final class InstanceMessage {
     } else if (value.asLong() != 0) {
       out.number(number, value.asLong()); // true is 1
     }
+  }
+
+  private static Type unlessNil(Type message) {
+    return (out, number, value) -> {
+      if (value.isObject()) {
+        message.write(out, number, value);
+      }
+    };
   }
 
   private static Type list(Type element) {

@@ -49,7 +49,7 @@ class ShapesTest {
     ANSWERS.forEach((name, type) -> compare(type, Shapes.of(name)));
 
     assertThat(dropped)
-        .contains("UDP", "Targets")
+        .contains("Ports")
         .allMatch(name -> DroppedFields.toConsul(name).isPresent());
   }
 

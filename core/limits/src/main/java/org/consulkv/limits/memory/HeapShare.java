@@ -69,7 +69,7 @@ public enum HeapShare {
   /// The last answers of servers to DNS questions and stale reads that have no view.
   LAST_ANSWERS(Scope.AGENT, 2048, 64, 64),
 
-  /// The settings of proxies as Consul's agents sent them.
+  /// The settings of proxies, and empty values, as Consul's agents sent them.
   PROXIES(Scope.AGENT, 512, 0, 64),
 
   /// Encoded DNS responses of all event loops.

@@ -89,7 +89,7 @@ public final class CatalogJson {
   public static final JsonMapping<Service> SERVICE = STORED_SERVICE.change("Tags", NULL_AS_EMPTY);
 
   /// Fields whose name ends in `Duration` are accepted but have no effect, as in Consul.
-  private static final JsonMapping<Check.Definition> DEFINITION =
+  public static final JsonMapping<Check.Definition> DEFINITION =
       JsonMapping.of(Check.Definition.class)
           .field("HTTP")
           .field("TLSServerName")

@@ -60,7 +60,10 @@ public final class DroppedFields {
       table(
           // The call would read or change the local object of the same name.
           new Row(Verdict.REFUSE, "Peer PeerName SourcePeer DestinationPeer"),
-          new Row(Verdict.REFUSE, "SamenessGroup SourceSamenessGroup"),
+          new Row(Verdict.REFUSE, "SamenessGroup SourceSamenessGroup PeerMeta"),
+          // Only Health.ServiceNodes filters by health; another method would return failing
+          // instances.
+          new Row(Verdict.REFUSE, "HealthFilterType"),
           new Row(Verdict.ONLY_DEFAULT, "Partition SourcePartition DestinationPartition"),
           new Row(Verdict.ONLY_DEFAULT, "EvaluateInPartition Namespace"),
           // A condition, or the defaults of a proxy, would be missing.
