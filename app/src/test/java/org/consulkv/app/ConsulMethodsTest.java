@@ -281,7 +281,8 @@ class ConsulMethodsTest {
             WireDecoder.decode(Shape.Scalar.ANY, (Bytes) Objects.requireNonNull(reply))
                 .path("UpstreamConfigs"))
         .isEqualTo(
-            json("[{'Config':{'protocol':'http'},'Upstream':{'ServiceName':{'Name':'up'}}}]"));
+            json(
+                "[{'Config':{'protocol':'http'},'Upstream':{'Peer':'','ServiceName':{'Name':'up'}}}]"));
   }
 
   private JsonNode resolved(String secret, String upstreams) {
@@ -339,7 +340,9 @@ class ConsulMethodsTest {
 
     assertThat(caller.call("DiscoveryChain.Get", request).path("Error").asText())
         .contains("ChangesHeaders");
-    assertThat(caller.call("ConfigEntry.ResolveServiceConfig", request).path("Error").asText())
+    assertThat(
+            new ImitatedAgent(server, 10, "root")
+                .error("ConfigEntry.ResolveServiceConfig", request))
         .contains("EnvoyExtensions");
   }
 

@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -86,6 +87,13 @@ final class GrpcSubscriber implements AutoCloseable {
   }
 
   Call call(String method, byte[] request) {
+    return call(method, request, Map.of());
+  }
+
+  Call call(String method, byte[] request, Map<String, String> headers) {
+    var metadata = new Metadata();
+    headers.forEach((name, value) ->
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
     var call =
         new Call(
             channel.newCall(
@@ -94,7 +102,7 @@ final class GrpcSubscriber implements AutoCloseable {
                     .setFullMethodName(method)
                     .build(),
                 CallOptions.DEFAULT));
-    call.stream.start(call, new Metadata());
+    call.stream.start(call, metadata);
     call.stream.sendMessage(request);
     call.stream.halfClose();
     return call;

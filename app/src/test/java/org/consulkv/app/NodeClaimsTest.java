@@ -10,20 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.security.auth.x500.X500Principal;
-import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.ExtensionsGenerator;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.http.forward.ForwardedRequest;
@@ -197,19 +188,7 @@ class NodeClaimsTest {
 
   private static String request(String node, KeyPair keys) throws Exception {
     String id = "spiffe://unknown.consul/agent/client/dc/dc1/id/" + node;
-    var extensions = new ExtensionsGenerator();
-    extensions.addExtension(
-        Extension.subjectAlternativeName,
-        false,
-        new GeneralNames(new GeneralName(GeneralName.uniformResourceIdentifier, id)));
-    byte[] encoded =
-        new JcaPKCS10CertificationRequestBuilder(new X500Principal("CN=web"), keys.getPublic())
-            .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())
-            .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
-            .getEncoded();
-    return "-----BEGIN CERTIFICATE REQUEST-----\n"
-        + Base64.getEncoder().encodeToString(encoded)
-        + "\n-----END CERTIFICATE REQUEST-----\n";
+    return SigningRequests.of(id, keys);
   }
 
   private static String bind(String caller, String key, String node, String datacenter)

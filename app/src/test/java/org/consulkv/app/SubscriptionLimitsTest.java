@@ -105,7 +105,8 @@ class SubscriptionLimitsTest {
   void start() throws IOException {
     server = new TestAgent("");
     server.awaitRegistered();
-    var api = new ConsulMethods(server.agent).subscriptionRead();
+    var methods = new ConsulMethods(server.agent);
+    var api = methods.subscriptionRead();
     RpcMethods.RpcHandler counted =
         request -> {
           reads.incrementAndGet();
@@ -117,7 +118,8 @@ class SubscriptionLimitsTest {
           return answer;
         };
     subscriptions =
-        new Subscriptions(counted, new State(), MAX_LEADERLESS, new Account(MEMORY_BYTES));
+        new Subscriptions(
+            counted, methods.peeringRead(), new State(), MAX_LEADERLESS, new Account(MEMORY_BYTES));
     int port = FreePort.next();
     listener =
         new ServerBootstrap()

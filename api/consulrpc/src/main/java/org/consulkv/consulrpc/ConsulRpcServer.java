@@ -14,7 +14,7 @@ public final class ConsulRpcServer {
   /// the agent stops. Call it on a server.
   public static void start(Agent agent, ConsulMethods methods) {
     agent.tls().trustAgents(agent.identities()::certifiesAgent);
-    var subscriptions = new Subscriptions(agent, methods.subscriptionRead());
+    var subscriptions = new Subscriptions(agent, methods.subscriptionRead(), methods.peeringRead());
     var protocol =
         new ConsulProtocol(methods.forAgents(), methods.snapshots(), subscriptions::serve);
     ModeController modeController = agent.takeover().orElseThrow().modeController();

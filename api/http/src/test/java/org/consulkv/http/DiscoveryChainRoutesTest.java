@@ -77,6 +77,18 @@ class DiscoveryChainRoutesTest {
   }
 
   @Test
+  void marksOnlyAChainThatLeadsToItsOwnServiceWithoutSettingsAsDefault() throws IOException {
+    entry("service-resolver", "slow", "'ConnectTimeout':'9s'");
+    entry("service-resolver", "alias", "'Redirect':{'Service':'plain'}");
+    split("halves", "halves", "plain");
+
+    assertThat(call("GET", CHAIN + "plain", "").at("/Chain/Default").asBoolean()).isTrue();
+    for (String name : List.of("slow", "alias", "halves")) {
+      assertThat(call("GET", CHAIN + name, "").at("/Chain/Default").asText()).isEqualTo("false");
+    }
+  }
+
+  @Test
   void followsRedirectsAndUsesGatewaysOnlyForOtherDatacenters() throws IOException {
     entry(
         "service-resolver",

@@ -15,6 +15,9 @@ public final class StateVersion {
   /// Tokens can have a limit of their rate. Since 1.1.0.
   public static final int TOKEN_LIMITS = 2;
 
+  /// Proxies can have access logs, extensions and a mode of mutual TLS. Since 1.1.0.
+  public static final int ENVOY_SETTINGS = 2;
+
   private StateVersion() {}
 
   /// The latest version that this release supports.

@@ -23,6 +23,7 @@ import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigTree;
+import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,14 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
   public static final ProxyDefaults NONE = new ProxyDefaults(Fields.NONE, Map.of());
 
   private static final String PROTOCOL = "protocol";
+
+  /// The fields of `service-defaults` that Consul's agents expect in the proxy's `Config`.
+  private static final List<String> INBOUND_SETTINGS =
+      List.of(
+          "MaxInboundConnections",
+          "LocalConnectTimeoutMs",
+          "LocalRequestTimeoutMs",
+          "BalanceInboundConnections");
 
   public ProxyDefaults {
     services = Map.copyOf(services);
@@ -95,6 +104,12 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
     Fields own = defaultsOf(service);
     Map<String, @Nullable Object> config = ConfigTree.plain(global.object("Config"));
     putProtocol(config, own);
+    for (String name : INBOUND_SETTINGS) {
+      ConfigValue value = own.get(name);
+      if (value != null) {
+        config.put(snakeCase(name), ConfigTree.plain(value));
+      }
+    }
     String defaultMode = first(own.text("Mode"), global.text("Mode"));
     Map<String, @Nullable Object> transparent = ConfigTree.plain(global.object("TransparentProxy"));
     transparent.putAll(ConfigTree.plain(own.object("TransparentProxy")));
@@ -109,6 +124,10 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
     for (String name : names) {
       Map<String, @Nullable Object> settings = new LinkedHashMap<>();
       String use = first(putUpstream(settings, own, name), gateway);
+      // An entry stores 0 for a limit that is not set, which Envoy would enforce.
+      if (settings.get("limits") instanceof Map<?, ?> limits) {
+        limits.values().removeIf(limit -> limit instanceof Number n && n.doubleValue() == 0);
+      }
       if (!use.isEmpty()) {
         settings.put("mesh_gateway", Map.of("Mode", use));
       }
@@ -125,6 +144,9 @@ public record ProxyDefaults(Fields global, Map<String, Fields> services) {
     resolved.put(
         "Expose", ConfigTree.plain((expose(own).isEmpty() ? global : own).object("Expose")));
     resolved.put("UpstreamConfigs", byUpstream);
+    resolved.put("Meta", own.has("Meta") ? ConfigTree.plain(own.object("Meta")) : null);
+    resolved.put("AccessLogs", ConfigTree.plain(global.object("AccessLogs")));
+    resolved.put("MutualTLSMode", first(own.text("MutualTLSMode"), global.text("MutualTLSMode")));
     resolved.put(
         "EnvoyExtensions",
         Stream.of(global, own)

@@ -68,6 +68,11 @@ abstract class CallRequest {
     return Shapes.of(name, sent.release());
   }
 
+  /// As [#shape(String)], if the keys of the request prove a release that gossip may not know yet.
+  Shape shape(String name, ConsulRelease proven) {
+    return isAtLeast(proven) ? shape(name) : Shapes.of(name, proven);
+  }
+
   QueryOptions options() {
     Consistency consistency =
         head().has("RequireConsistent")
@@ -114,6 +119,12 @@ abstract class CallRequest {
   /// A field of the request; a missing node if it has its zero value.
   JsonNode field(String name) {
     return request().path(name);
+  }
+
+  /// Whether the request has a field, even with its zero value. Agents send all fields of their
+  /// release, so this identifies the form of the reply that they expect.
+  boolean hasKey(String name) {
+    return WireDecoder.hasKey(sent.request(), name);
   }
 
   /// A field that is a map, which the method may change; empty if the request lacks it.

@@ -201,7 +201,7 @@ final class CatalogMethods {
     methods.read(
         "Catalog.GatewayServices",
         "Services",
-        Answer.orNil(GatewayJson.SERVICE.list()::write),
+        Answer.orNil(GatewayJson.LINK.list()::write),
         call -> new CatalogReads.GatewayServices(call.required("ServiceName")));
   }
 

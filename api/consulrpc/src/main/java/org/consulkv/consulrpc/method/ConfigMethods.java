@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgMap;
 import org.consulkv.base.msgpack.MsgWriter;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.config.definition.ProxyDefaults;
 import org.consulkv.consulrpc.wire.Shape;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// an entry of the kind `proxy-defaults` is in a byte string of its own.
 final class ConfigMethods {
 
-  /// The field in which agents of Consul 1.16 name upstreams.
+  /// The field in which agents of Consul 1.15 and later name upstreams.
   private static final String BY_SERVICE_NAME = "UpstreamServiceNames";
 
   private static final Writer<ConfigEntry> ENTRY =
@@ -75,20 +76,28 @@ final class ConfigMethods {
         .withBodies()
         .decodedBy(ConfigMethods::request);
     methods.write("ConfigEntry.Delete", ConfigMethods::delete).decodedBy(ConfigMethods::request);
-    methods.query(
-        "ConfigEntry.Get",
-        call ->
-            call.read(new ConfigOperations.Get(kind(call), call.required("Name")), ONE)
-                .thenApply(answer -> one(call, kind(call), answer)));
-    methods.query(
-        "ConfigEntry.List",
-        call -> {
-          String kind = call.text("Kind").isEmpty() ? "" : kind(call);
-          return call.read(
-                  new ConfigOperations.OfKind(kind, call.filter(ConfigSelectors.of(kind))), LIST)
-              .thenApply(answer -> list(call, kind, answer));
-        });
+    methods.query("ConfigEntry.Get", ConfigMethods::get);
+    methods.query("ConfigEntry.List", ConfigMethods::list);
     methods.query("ConfigEntry.ResolveServiceConfig", ConfigMethods::resolve);
+  }
+
+  /// Proxies watch kinds that the store excludes. These have no entries.
+  private static CompletableFuture<JsonNode> get(Call call) {
+    String kind = call.text("Kind");
+    return (ConfigEntries.isExcluded(kind)
+            ? ExcludedFeatures.read(call)
+            : call.read(new ConfigOperations.Get(kind(call), call.required("Name")), ONE))
+        .thenApply(answer -> one(call, kind, answer));
+  }
+
+  private static CompletableFuture<JsonNode> list(Call call) {
+    String kind = call.text("Kind");
+    if (kind.isEmpty() || ConfigEntries.isExcluded(kind)) {
+      return ExcludedFeatures.read(call).thenApply(answer -> list(kind, answer, List.of()));
+    }
+    Shape shape = call.shape(kind(call));
+    return call.read(new ConfigOperations.OfKind(kind, call.filter(ConfigSelectors.of(kind))), LIST)
+        .thenApply(answer -> list(kind, answer, answer.body().parts(shape).values()));
   }
 
   /// Returns the request with the fields `Kind` and `Entry`.
@@ -118,6 +127,7 @@ final class ConfigMethods {
 
   /// The names of the other shapes begin with a capital letter.
   private static Shape shape(String kind) {
+    ConfigEntries.refuseExcluded(kind);
     return Shapes.withAllFields(kind)
         .filter(_ -> Character.isLowerCase(kind.charAt(0)))
         .orElseThrow(
@@ -182,12 +192,7 @@ final class ConfigMethods {
     return wrapped(out.append(meta).toBytes());
   }
 
-  /// @param kind empty for all kinds; an agent can decode such a list only if it is empty
-  private static JsonNode list(Call call, String kind, Answer answer) {
-    Collection<Bytes> entries =
-        kind.isEmpty() && answer.body().parts(Shape.Scalar.ANY).isEmpty()
-            ? List.of()
-            : answer.body().parts(kind.isEmpty() ? shape(kind) : call.shape(kind)).values();
+  private static JsonNode list(String kind, Answer answer, Collection<Bytes> entries) {
     var list = new MsgWriter().array(entries.size());
     entries.forEach(entry -> list.append(entry(kind, entry)));
     ObjectNode reply = answer.meta().put("Kind", kind).putPOJO("Entries", list.toBytes());
@@ -214,11 +219,7 @@ final class ConfigMethods {
   private static CompletableFuture<JsonNode> resolve(Call call) {
     List<String> upstreams = new ArrayList<>(Call.texts(call.field("Upstreams")));
     call.field("UpstreamIDs").forEach(id -> upstreams.add(id.path("ID").asText()));
-    for (JsonNode upstream : call.field(BY_SERVICE_NAME)) {
-      if (upstream.path("Peer").asText().isEmpty()) {
-        upstreams.add(upstream.at("/ServiceName/Name").asText());
-      }
-    }
+    call.field(BY_SERVICE_NAME).forEach(it -> upstreams.add(it.at("/ServiceName/Name").asText()));
     var defaults =
         new Defaults(
             call.required("Name"),
@@ -232,11 +233,15 @@ final class ConfigMethods {
 
   private static JsonNode resolved(Call call, Answer answer) {
     ObjectNode reply = answer.meta().setAll((ObjectNode) answer.tree());
-    var shape = (Shape.Struct) call.shape("ConfigEntry.ResolveServiceConfig.reply");
-    if (!call.field("Upstreams").isEmpty()) {
+    boolean byName = call.hasKey(BY_SERVICE_NAME);
+    Shape shape =
+        byName
+            ? call.shape("ResolvedByName", ConsulRelease.line(15))
+            : call.shape("ConfigEntry.ResolveServiceConfig.reply");
+    if (!byName && !call.field("Upstreams").isEmpty()) {
       return wrapped(WireEncoder.encode(shape, reply));
     }
-    boolean byName = WireDecoder.decode(Shape.Scalar.ANY, call.sent.request()).has(BY_SERVICE_NAME);
+
     for (Map.Entry<String, JsonNode> each : reply.remove("UpstreamConfigs").properties()) {
       ObjectNode element =
           reply.withArrayProperty(byName ? "UpstreamConfigs" : "UpstreamIDConfigs").addObject();
@@ -245,8 +250,6 @@ final class ConfigMethods {
       (byName ? upstream.putObject("ServiceName") : upstream)
           .put(byName ? "Name" : "ID", each.getKey());
     }
-    return wrapped(
-        WireEncoder.encode(
-            byName ? shape.with("UpstreamConfigs", Shape.Scalar.ANY) : shape, reply));
+    return wrapped(WireEncoder.encode(shape, reply));
   }
 }

@@ -42,6 +42,10 @@ public final class ConsulMethods {
           "PreparedQuery.ExecuteRemote",
           "Status.RaftStats");
 
+  /// The reads that serve gRPC calls. Agents cannot call them by these names.
+  private static final List<String> OF_GRPC =
+      List.of(SubscriptionRead.NAME, ExcludedFeatures.PEERING_READ);
+
   private static final Bytes PONG = new MsgWriter().map(0).toBytes();
 
   private final Agent agent;
@@ -74,6 +78,7 @@ public final class ConsulMethods {
     OperatorMethods.addTo(methods);
     ConfigMethods.addTo(methods);
     MeshMethods.addTo(methods);
+    ExcludedFeatures.addTo(methods);
     CertificateMethods.addTo(methods);
     for (String name : OF_SERVERS) {
       methods.refuse(name, "consul-kv does not work together with servers of HashiCorp Consul");
@@ -106,15 +111,24 @@ public final class ConsulMethods {
               };
         };
     RpcMethods port = new RpcMethods(arrivals).behind(agent.rpc().gate()).openTo(CallerRole.AGENT);
-    methods.addTo(port, name -> !name.equals(SubscriptionRead.NAME));
+    methods.addTo(port, name -> !OF_GRPC.contains(name));
     return port.on("Status.Ping", _ -> CompletableFuture.completedFuture(PONG));
   }
 
   /// Returns the read of which subscriptions consist, as [SubscriptionRead] describes it.
   public RpcHandler subscriptionRead() {
+    return forGrpc(SubscriptionRead.NAME);
+  }
+
+  /// Returns the read behind the methods of cluster peering. It replies with an index.
+  public RpcHandler peeringRead() {
+    return forGrpc(ExcludedFeatures.PEERING_READ);
+  }
+
+  private RpcHandler forGrpc(String name) {
     RpcMethods own = new RpcMethods(agent.rpc().decorator()).behind(agent.rpc().gate());
-    methods.addTo(own, SubscriptionRead.NAME::equals);
-    return own.handler(SubscriptionRead.NAME).orElseThrow();
+    methods.addTo(own, name::equals);
+    return own.handler(name).orElseThrow();
   }
 
   public Snapshots snapshots() {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireEncoder;
@@ -29,6 +30,7 @@ import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.server.mesh.chain.ChainCompiler;
 import org.consulkv.server.mesh.chain.ChainCompiler.Compiled;
+import org.consulkv.server.mesh.chain.ChainCompiler.Form;
 import org.consulkv.server.mesh.chain.ChainOverrides;
 import org.consulkv.server.mesh.chain.ChainRead;
 import org.consulkv.server.mesh.intention.ConnectionDecision;
@@ -174,22 +176,34 @@ final class MeshMethods {
         config.acl().defaultPolicy());
   }
 
+  /// Agents that know partitions take the datacenter from the fourth part of a target's id.
   private static CompletableFuture<ObjectNode> chain(Call call) {
     var overrides =
         ChainOverrides.parse(
             call.document(
                 call.only("OverrideProtocol", "OverrideConnectTimeout", "OverrideMeshGateway")));
     String own = call.datacenter();
+    boolean partitioned = call.hasKey("EvaluateInPartition");
     var read =
         new ChainRead(
             new ChainCompiler.Request(
                 call.required("Name"),
                 call.field("EvaluateInDatacenter").asText(own),
                 own,
-                overrides));
+                overrides,
+                partitioned ? Form.PARTITIONED : Form.CLASSIC));
     return CertificateMethods.whenCreated(call)
         .thenCompose(_ -> call.read(read, CHAIN))
-        .thenApply(answer -> answer.as("Chain"));
+        .thenApply(answer ->
+            partitioned
+                ? answer
+                    .meta()
+                    .putPOJO(
+                        "Chain",
+                        answer
+                            .body()
+                            .encoded(call.shape("PartitionedChain", ConsulRelease.line(11))))
+                : answer.as("Chain"));
   }
 
   private static void addDumps(Methods methods) {

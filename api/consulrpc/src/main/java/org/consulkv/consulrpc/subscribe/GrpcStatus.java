@@ -19,6 +19,8 @@ record GrpcStatus(int code, String message, boolean lasting) {
   static final int UNIMPLEMENTED = 12;
   static final int UNAVAILABLE = 14;
 
+  static final GrpcStatus OK = new GrpcStatus(0, "");
+
   /// Makes an agent discard the instances that it has, and subscribe again.
   static final GrpcStatus RESET =
       new GrpcStatus(10, "subscription closed by server, client must reset state and resubscribe");

@@ -87,7 +87,7 @@ record SubscribeRequest(Query query, boolean resumes, String unsupported) {
     return new SubscribeRequest(query, index != 0, subject.unsupported);
   }
 
-  private static boolean isDefault(String name) {
+  static boolean isDefault(String name) {
     return name.isEmpty() || name.equals("default");
   }
 

@@ -1,6 +1,10 @@
 package org.consulkv.consulrpc.subscribe;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import java.time.Duration;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
@@ -13,7 +17,8 @@ import org.consulkv.server.Server;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Caller;
 
-/// The gRPC service through which agents of Consul 1.10 and later follow the instances of services.
+/// The gRPC service through which agents of Consul 1.10 and later follow the instances of services,
+/// and the calls through which their proxies watch cluster peering.
 ///
 /// Threading: thread-safe.
 public final class Subscriptions {
@@ -21,6 +26,7 @@ public final class Subscriptions {
   private static final Duration MAX_LEADERLESS = Duration.ofSeconds(15);
 
   private final Feeds feeds;
+  private final RpcHandler peering;
   private final ServerState server;
   private final Duration maxLeaderless;
   private final Account streams;
@@ -57,9 +63,11 @@ public final class Subscriptions {
 
   /// @param agent a server
   /// @param read reads the changes of a service, as `ConsulMethods` describes it
-  public Subscriptions(Agent agent, RpcHandler read) {
+  /// @param peering answers the read behind the methods of cluster peering
+  public Subscriptions(Agent agent, RpcHandler read, RpcHandler peering) {
     this(
         read,
+        peering,
         new Running(agent.server().orElseThrow(), agent.rpc().gate()),
         MAX_LEADERLESS,
         MemoryPlan.PROCESS.openRequests());
@@ -68,8 +76,13 @@ public final class Subscriptions {
   /// @param maxLeaderless how long a server without a leader keeps its agents
   /// @param streams counts the memory of the subscriptions
   public Subscriptions(
-      RpcHandler read, ServerState server, Duration maxLeaderless, Account streams) {
+      RpcHandler read,
+      RpcHandler peering,
+      ServerState server,
+      Duration maxLeaderless,
+      Account streams) {
     feeds = new Feeds(read);
+    this.peering = peering;
     this.server = server;
     this.maxLeaderless = maxLeaderless;
     this.streams = streams;
@@ -83,6 +96,39 @@ public final class Subscriptions {
       return;
     }
     new GrpcConnection(server, maxLeaderless)
-        .serve(pipeline, channel -> new SubscriptionStream(channel, feeds, peer, streams, server));
+        .serve(pipeline, channel -> new MethodSelector(channel, peer));
+  }
+
+  /// Replaces itself by the handler of the method that the first frame of a stream names.
+  ///
+  /// Threading: the connection's event loop.
+  private final class MethodSelector extends ChannelInboundHandlerAdapter {
+    private final Http2StreamChannel channel;
+    private final RpcPeer peer;
+
+    MethodSelector(Http2StreamChannel channel, RpcPeer peer) {
+      this.channel = channel;
+      this.peer = peer;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+      context
+          .pipeline()
+          .replace(
+              this,
+              null,
+              frame instanceof Http2HeadersFrame head
+                      && PeeringStream.isMethod(head.headers().path())
+                  ? new PeeringStream(channel, head.headers(), peering, peer, streams, server)
+                  : new SubscriptionStream(channel, feeds, peer, streams, server));
+      context.fireChannelRead(frame);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      GrpcConnection.log(channel, cause);
+      var _ = channel.close();
+    }
   }
 }

@@ -107,6 +107,24 @@ public final class WireDecoder {
     }
   }
 
+  /// Whether a request is a map with this key, whatever its value is.
+  ///
+  /// @throws RpcException if the request is malformed
+  public static boolean hasKey(Bytes encoded, String name) {
+    try {
+      var in = new MsgReader(encoded, 0);
+      for (long left = in.mapSize(); left > 0; left--) {
+        if (in.value() instanceof Bytes key && key.toUtf8().equals(name)) {
+          return true;
+        }
+        in.skip();
+      }
+      return false;
+    } catch (MalformedException e) {
+      throw new RpcException(Reason.REFUSED, "malformed request: " + e.getMessage(), e);
+    }
+  }
+
   private static @Nullable Object scalars(Shape shape, MsgReader in) throws MalformedException {
     if (shape instanceof Shape.Nilable(Shape inner)) {
       return scalars(inner, in);

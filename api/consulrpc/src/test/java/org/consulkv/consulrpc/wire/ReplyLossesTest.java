@@ -103,9 +103,33 @@ class ReplyLossesTest {
         .isEqualTo(json("{'TemplatedPolicies':[" + dns + "]}").encoded(role));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          12 | mesh | {'TLS':{'Incoming':{'TLSMinVersion':'TLSv1_3'}}} | TLSv1_3
+          13 | mesh | {'HTTP':{'SanitizeXForwardedClientCert':true}} | true
+          21 | mesh | {'HTTP':{'Incoming':{'RequestNormalization':{'MergeSlashes':true}}}} | true
+          11 | ingress-gateway | {'TLS':{'SDS':{'ClusterName':'vault'}}} | vault
+          12 | ingress-gateway | {'Listeners':[{'TLS':{'TLSMinVersion':'TLSv1_3'}}]} | TLSv1_3
+          11 | service-splitter | {'Splits':[{'RequestHeaders':{'Remove':['secret']}}]} | secret
+          15 | service-defaults | {'EnvoyExtensions':[{'Name':'builtin/ext-authz'}]} | ext-authz
+          18 | service-router | {'Routes':[{'Match':{'HTTP':{'CaseInsensitive':true}}}]} | true
+          """)
+  void sendsAProtectionFromTheFirstReleaseThatObeysIt(
+      int minor, String kind, String entry, String value) {
+    Bytes sent = json(entry).encoded(Shapes.of(kind, ConsulRelease.line(minor)));
+
+    assertThat(WireDecoder.decode(Shape.Scalar.ANY, sent).toString()).contains(value);
+    assertThatThrownBy(() -> json(entry).encoded(Shapes.of(kind, ConsulRelease.line(minor - 1))))
+        .hasMessageContaining("could widen access");
+  }
+
   @Test
   void dropsHarmlessAndEmptyFields() {
-    assertThat(encode("mesh", "{'TLS':{'Incoming':{}},'ValidateClusters':true,'Meta':{'TLS':'a'}}"))
+    assertThat(encode("mesh", "{'TLS':{'Incoming':{}},'MaxRequestHeadersKB':9,'Meta':{'TLS':'a'}}"))
         .isEqualTo(encode("mesh", "{'Meta':{'TLS':'a'}}"));
   }
 }

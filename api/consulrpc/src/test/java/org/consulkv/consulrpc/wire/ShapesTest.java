@@ -79,7 +79,8 @@ class ShapesTest {
         .isNotEmpty()
         .allMatch(path ->
             path.matches(
-                "ingress-gateway\\.TLS|.*(Permissions?|Match|Definition)\\.HTTP|.*\\.(MaxTokenTTL|BindType)"));
+                "ingress-gateway\\.TLS|.*(Permissions?|Match|Definition)\\.HTTP|.*\\.(MaxTokenTTL|BindType)"
+                    + "|.*Proxy\\.EnvoyExtensions"));
   }
 
   private static Optional<Verdict> verdict(String path) {

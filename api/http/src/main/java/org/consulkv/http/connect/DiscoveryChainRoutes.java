@@ -66,7 +66,11 @@ public final class DiscoveryChainRoutes {
     var query =
         new ChainRead(
             new ChainCompiler.Request(
-                request.restText(), requested.isEmpty() ? own : requested, own, overrides));
+                request.restText(),
+                requested.isEmpty() ? own : requested,
+                own,
+                overrides,
+                ChainCompiler.Form.CLASSIC));
     ReadOptions options = reading.cached(request, reading.options(request), query);
     ca.whenCreated(request, () -> reading.answer(request, options, query, FORMAT));
   }

@@ -295,6 +295,7 @@ final class ApiObjects {
                   "CustomizationHash",
                   "Protocol",
                   "StartNode")
+              .with(BOOL, "Default")
               .with(OBJECT.map(), "Nodes", "Targets");
     };
   }

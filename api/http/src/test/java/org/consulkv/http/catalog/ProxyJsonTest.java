@@ -25,6 +25,11 @@ class ProxyJsonTest {
             {"DestinationServiceName": "db", "DestinationServiceID": "db1",
              "LocalServiceAddress": "127.0.0.3", "LocalServicePort": 5432,
              "LocalServiceSocketPath": "/run/db", "Mode": "transparent",
+             "MutualTLSMode": "permissive",
+             "AccessLogs": {"Enabled": true, "DisableListenerLogs": true, "Type": "file",
+               "Path": "/log", "JSONFormat": "{}", "TextFormat": "t"},
+             "EnvoyExtensions": [{"Name": "builtin/lua", "Required": true, "Arguments": {"a": 1},
+               "ConsulVersion": ">= 1.16", "EnvoyVersion": ""}],
              "TransparentProxy": {"OutboundListenerPort": 15001, "DialedDirectly": true},
              "Config": {"n": 1.5, "deep": {"list": [1, null, "x"]}},
              "MeshGateway": {"Mode": "remote"},
@@ -58,9 +63,10 @@ class ProxyJsonTest {
     assertThatThrownBy(() -> written("{\"Service\": \"p\", \"Proxy\": {\"Frob\": 1}}"))
         .isInstanceOf(JsonDecodeException.class)
         .hasMessage(
-            "json: unknown field \"Frob\"; expected Config, DestinationServiceID,"
-                + " DestinationServiceName, Expose, LocalServiceAddress, LocalServicePort,"
-                + " LocalServiceSocketPath, MeshGateway, Mode, TransparentProxy or Upstreams");
+            "json: unknown field \"Frob\"; expected AccessLogs, Config, DestinationServiceID,"
+                + " DestinationServiceName, EnvoyExtensions, Expose, LocalServiceAddress,"
+                + " LocalServicePort, LocalServiceSocketPath, MeshGateway, Mode, MutualTLSMode,"
+                + " TransparentProxy or Upstreams");
     assertThatThrownBy(() -> written("{\"Service\": \"p\", \"Proxy\": {\"Config\": [1]}}"))
         .isInstanceOf(JsonDecodeException.class);
   }

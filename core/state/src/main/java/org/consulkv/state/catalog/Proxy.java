@@ -1,6 +1,7 @@
 package org.consulkv.state.catalog;
 
 import java.util.List;
+import org.consulkv.state.StateVersion;
 
 /// The configuration of a proxy in the service mesh. Text is empty and numbers are 0 if not given.
 ///
@@ -20,7 +21,8 @@ public record Proxy(
     String meshGateway,
     String config,
     String expose,
-    List<Upstream> upstreams) {
+    List<Upstream> upstreams,
+    EnvoySettings envoy) {
   public static final int MAX_UPSTREAMS = 10_000;
 
   public static final Proxy NONE =
@@ -70,6 +72,41 @@ public record Proxy(
 
   public Proxy {
     upstreams = List.copyOf(upstreams);
+  }
+
+  /// A proxy without [EnvoySettings].
+  public Proxy(
+      String destinationServiceName,
+      String destinationServiceId,
+      String localServiceAddress,
+      int localServicePort,
+      String localServiceSocketPath,
+      String mode,
+      int outboundListenerPort,
+      boolean dialedDirectly,
+      String meshGateway,
+      String config,
+      String expose,
+      List<Upstream> upstreams) {
+    this(
+        destinationServiceName,
+        destinationServiceId,
+        localServiceAddress,
+        localServicePort,
+        localServiceSocketPath,
+        mode,
+        outboundListenerPort,
+        dialedDirectly,
+        meshGateway,
+        config,
+        expose,
+        upstreams,
+        EnvoySettings.NONE);
+  }
+
+  /// The [StateVersion] that can store these settings.
+  public int requiredVersion() {
+    return envoy.equals(EnvoySettings.NONE) ? StateVersion.FIRST : StateVersion.ENVOY_SETTINGS;
   }
 
   public ProxyBuilder toBuilder() {

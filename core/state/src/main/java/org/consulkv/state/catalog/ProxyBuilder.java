@@ -19,6 +19,7 @@ public final class ProxyBuilder {
   private String config;
   private String expose;
   private List<Upstream> upstreams;
+  private EnvoySettings envoy;
 
   ProxyBuilder(Proxy from) {
     destinationServiceName = from.destinationServiceName();
@@ -33,6 +34,7 @@ public final class ProxyBuilder {
     config = from.config();
     expose = from.expose();
     upstreams = from.upstreams();
+    envoy = from.envoy();
   }
 
   public ProxyBuilder destinationServiceName(String value) {
@@ -95,6 +97,11 @@ public final class ProxyBuilder {
     return this;
   }
 
+  public ProxyBuilder envoy(EnvoySettings value) {
+    envoy = value;
+    return this;
+  }
+
   public Proxy build() {
     return new Proxy(
         destinationServiceName,
@@ -108,6 +115,7 @@ public final class ProxyBuilder {
         meshGateway,
         config,
         expose,
-        upstreams);
+        upstreams,
+        envoy);
   }
 }

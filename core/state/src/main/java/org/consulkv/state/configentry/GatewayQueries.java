@@ -232,6 +232,7 @@ public final class GatewayQueries {
         service.text("CertFile"),
         service.text("KeyFile"),
         service.text("SNI"),
+        gateway.kind().equals(TERMINATING_GATEWAY) && !service.has("DisableAutoHostRewrite"),
         fromWildcard,
         gateway.modifyIndex());
   }

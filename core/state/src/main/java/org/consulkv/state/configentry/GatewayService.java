@@ -9,6 +9,7 @@ import java.util.List;
 /// @param hosts the host names that an ingress gateway routes to the service
 /// @param caFile the certificate authority that a terminating gateway trusts for the service
 /// @param sni the server name that a terminating gateway sends in the TLS handshake
+/// @param autoHostRewrite whether a terminating gateway puts the service's host name into requests
 /// @param fromWildcard whether the gateway's entry lists `*` and not this service
 /// @param index the index at which the gateway's entry was last written
 public record GatewayService(
@@ -22,6 +23,7 @@ public record GatewayService(
     String certFile,
     String keyFile,
     String sni,
+    boolean autoHostRewrite,
     boolean fromWildcard,
     long index) {
   public GatewayService {

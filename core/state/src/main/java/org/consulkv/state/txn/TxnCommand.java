@@ -51,6 +51,8 @@ public record TxnCommand(List<TxnOp> operations, @Nullable Branches branches, bo
     for (TxnOp operation : operations) {
       if (operation instanceof TxnOp.KvOp kv) {
         version = Math.max(version, Binding.requiredVersion(kv.binding()));
+      } else if (operation instanceof TxnOp.ServiceOp op) {
+        version = Math.max(version, op.service().mesh().proxy().requiredVersion());
       }
     }
     return version;

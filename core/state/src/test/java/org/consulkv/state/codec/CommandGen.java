@@ -10,6 +10,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
@@ -192,7 +193,20 @@ public final class CommandGen {
         text(gen),
         text(gen),
         text(gen),
-        gen.list(3, () -> upstream(gen)));
+        gen.list(3, () -> upstream(gen)),
+        gen.onceIn(2) ? EnvoySettings.NONE : envoy(gen));
+  }
+
+  private static EnvoySettings envoy(Gen gen) {
+    return new EnvoySettings(
+        text(gen),
+        new EnvoySettings.AccessLogs(
+            gen.onceIn(2), gen.onceIn(2), text(gen), text(gen), text(gen), text(gen)),
+        gen.list(
+            3,
+            () ->
+                new EnvoySettings.Extension(
+                    text(gen), gen.onceIn(2), text(gen), text(gen), text(gen))));
   }
 
   private static Proxy.Upstream upstream(Gen gen) {

@@ -2,8 +2,12 @@ package org.consulkv.server.cluster.migration;
 
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.EnvoySettings;
+import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -69,5 +73,20 @@ final class CatalogRecords {
                 .with("Error", at.error())
                 .with("Adjustment", at.adjustment())
                 .with("Height", at.height()));
+  }
+
+  /// Omits the settings that the version of the state does not have yet. An import does not raise
+  /// it, because it cannot ask the other servers.
+  static Service storable(Service service, Snapshot state, ConversionReport report) {
+    Proxy proxy = service.mesh().proxy();
+    if (proxy.requiredVersion() <= state.version()) {
+      return service;
+    }
+    report.omit(
+        "access logs, extensions and modes of mutual TLS in registrations of proxies",
+        "their agents register them again");
+    return service.withMesh(
+        new MeshSettings(
+            service.mesh().connectNative(), proxy.toBuilder().envoy(EnvoySettings.NONE).build()));
   }
 }

@@ -16,6 +16,9 @@ import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Policy;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.EnvoySettings;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigTable;
 
@@ -29,6 +32,8 @@ record ExportLosses(Snapshot state, int minor, ConversionReport report) {
 
   private static final int TOKEN_TTL_SINCE = 8;
   private static final int MESH_RULE_SINCE = 11;
+  private static final int EXTENSIONS_SINCE = 15;
+  private static final int TLS_MODE_SINCE = 16;
 
   void addAll() {
     for (ConfigEntry entry : state.rows(ConfigTable.TABLE).toList()) {
@@ -44,6 +49,20 @@ record ExportLosses(Snapshot state, int minor, ConversionReport report) {
       addMeshRules();
     }
     addBoundPolicies();
+    state.rows(CatalogTables.SERVICES).toList().forEach(this::addEnvoySettings);
+  }
+
+  private void addEnvoySettings(Service service) {
+    EnvoySettings envoy = service.mesh().proxy().envoy();
+    if (minor < EXTENSIONS_SINCE && !envoy.extensions().isEmpty()) {
+      add("EnvoyExtensions", "EnvoyExtensions of proxy", service.id());
+    }
+    if (minor < EXTENSIONS_SINCE && !envoy.accessLogs().equals(EnvoySettings.AccessLogs.NONE)) {
+      add("AccessLogs", "AccessLogs of proxy", service.id());
+    }
+    if (minor < TLS_MODE_SINCE && !envoy.mutualTlsMode().isEmpty()) {
+      add("MutualTLSMode", "MutualTLSMode of proxy", service.id());
+    }
   }
 
   /// Reports the rules for `mesh` that grant less than a rule for `operator`, which would replace

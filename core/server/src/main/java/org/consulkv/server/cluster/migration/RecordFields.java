@@ -30,7 +30,8 @@ final class RecordFields {
 
   static final int TIME_BYTES = 15;
 
-  private static final List<String> SCOPES = List.of("Namespace", "Partition", "PeerName");
+  private static final List<String> SCOPES =
+      List.of("Namespace", "Partition", "DestinationPartition", "PeerName");
   private static final Bytes DEFAULT_SCOPE = Bytes.utf8("default");
 
   private final String path;

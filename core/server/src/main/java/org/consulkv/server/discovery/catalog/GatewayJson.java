@@ -24,5 +24,8 @@ public final class GatewayJson {
           .field("CreateIndex", "index")
           .field("ModifyIndex", "index");
 
+  /// The form from which Consul's agents configure gateways.
+  public static final JsonMapping<GatewayService> LINK = SERVICE.field("AutoHostRewrite");
+
   private GatewayJson() {}
 }

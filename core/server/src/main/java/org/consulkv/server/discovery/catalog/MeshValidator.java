@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 import org.consulkv.state.catalog.Service;
@@ -18,6 +19,7 @@ import org.consulkv.state.catalog.Service;
 /// Validates the configuration of proxies and gateways in the service mesh.
 public final class MeshValidator {
   private static final String LOOPBACK = "127.0.0.1";
+  private static final Set<String> TLS_MODES = Set.of("", "strict", "permissive");
   private static final Set<String> UPSTREAM_TYPES = Set.of("", "service", "prepared_query");
   private static final Set<String> GATEWAYS =
       Set.of(Service.MESH_GATEWAY, Service.TERMINATING_GATEWAY, Service.INGRESS_GATEWAY);
@@ -52,6 +54,7 @@ public final class MeshValidator {
       return List.of("Proxy.Upstreams may have at most " + Proxy.MAX_UPSTREAMS + " elements");
     }
     List<String> errors = new ArrayList<>();
+    addEnvoyErrors(proxy.envoy(), errors);
     addDocumentErrors("Proxy.Config", proxy.config(), errors);
     addDocumentErrors("Proxy.Expose", proxy.expose(), errors);
     proxy
@@ -65,6 +68,20 @@ public final class MeshValidator {
       addKindErrors(service.kind(), errors);
     }
     return errors;
+  }
+
+  private static void addEnvoyErrors(EnvoySettings envoy, List<String> errors) {
+    if (!TLS_MODES.contains(envoy.mutualTlsMode())) {
+      errors.add("Proxy.MutualTLSMode must be strict or permissive");
+    }
+    if (envoy.extensions().size() > EnvoySettings.MAX_EXTENSIONS) {
+      errors.add(
+          "Proxy.EnvoyExtensions may have at most " + EnvoySettings.MAX_EXTENSIONS + " elements");
+      return;
+    }
+    for (EnvoySettings.Extension extension : envoy.extensions()) {
+      addDocumentErrors("Proxy.EnvoyExtensions.Arguments", extension.arguments(), errors);
+    }
   }
 
   /// Every response that lists the service contains these documents.

@@ -1,11 +1,13 @@
 package org.consulkv.server.discovery.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.consulkv.server.format.json.FieldOption.AFTER_CONSUL_1_10;
 import static org.consulkv.server.format.json.FieldOption.FILTER_ONLY;
 import static org.consulkv.server.format.json.FieldOption.NO_FILTER;
 import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.format.json.FieldOption.OUTPUT_ONLY;
 import static org.consulkv.server.format.json.FieldOption.alias;
+import static org.consulkv.server.format.json.FieldOption.orElse;
 import static org.consulkv.server.format.json.JsonTypes.DOCUMENT;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
@@ -19,6 +21,9 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.json.SyntaxFields;
+import org.consulkv.state.catalog.EnvoySettings;
+import org.consulkv.state.catalog.EnvoySettings.AccessLogs;
+import org.consulkv.state.catalog.EnvoySettings.Extension;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
 
@@ -57,6 +62,33 @@ public final class ProxyJson {
           .field("DialedDirectly", OMIT_EMPTY)
           .changeAll(ProxyJson::snakeCase);
 
+  private static final JsonMapping<AccessLogs> ACCESS_LOGS =
+      JsonMapping.of(AccessLogs.class)
+          .field("Enabled", OMIT_EMPTY)
+          .field("DisableListenerLogs", OMIT_EMPTY)
+          .field("Type", OMIT_EMPTY)
+          .field("Path", OMIT_EMPTY)
+          .field("JSONFormat", OMIT_EMPTY, alias("json_format"))
+          .field("TextFormat", OMIT_EMPTY)
+          .changeAll(ProxyJson::snakeCase);
+
+  private static final JsonMapping<Extension> EXTENSION =
+      JsonMapping.of(Extension.class)
+          .field("Name")
+          .field("Required")
+          .field("Arguments", DOCUMENT, OMIT_EMPTY)
+          .field("ConsulVersion")
+          .field("EnvoyVersion")
+          .changeAll(ProxyJson::snakeCase);
+
+  private static final JsonMapping<EnvoySettings> ENVOY =
+      JsonMapping.of(EnvoySettings.class)
+          .field("MutualTLSMode", alias("mutual_tls_mode"))
+          .field("AccessLogs", ACCESS_LOGS, orElse(AccessLogs.NONE))
+          .field("EnvoyExtensions", "extensions", EXTENSION.list())
+          .changeAll(_ -> OMIT_EMPTY)
+          .changeAll(_ -> AFTER_CONSUL_1_10);
+
   public static final JsonMapping<Upstream> UPSTREAM =
       JsonMapping.of(Upstream.class)
           .field("DestinationType")
@@ -69,6 +101,7 @@ public final class ProxyJson {
           .field("Config", DOCUMENT, OMIT_EMPTY)
           .field("MeshGateway", GATEWAY)
           .computed("DestinationNamespace", TEXT, _ -> "", FILTER_ONLY)
+          .accepts("DestinationPartition")
           .changeAll(ProxyJson::snakeCase);
 
   /// The form of the catalog.
@@ -85,6 +118,7 @@ public final class ProxyJson {
           .field("Upstreams", UPSTREAM.list(), OMIT_EMPTY)
           .field("MeshGateway", GATEWAY)
           .field("Expose", new JsonType.Custom<>(EXPOSE_TEXT, DOCUMENT::write, EXPOSE_TEXT::read))
+          .include("envoy", ENVOY)
           .changeAll(ProxyJson::snakeCase);
 
   /// The form of an agent, which omits more.

@@ -53,7 +53,7 @@ public final class DumpReads {
     public static final JsonMapping<Dump> JSON =
         JsonMapping.of(Dump.class)
             .field("Nodes", "instances", InstanceJson.HEALTH.list())
-            .field("Gateways", "links", GatewayJson.SERVICE.list());
+            .field("Gateways", "links", GatewayJson.LINK.list());
   }
 
   /// The instances of all services.
@@ -127,7 +127,7 @@ public final class DumpReads {
       GatewayService link, @Nullable Node node, @Nullable Service service, List<Check> checks) {
     public static final JsonMapping<GatewayInstance> JSON =
         JsonMapping.of(GatewayInstance.class)
-            .field("GatewayService", "link", GatewayJson.SERVICE)
+            .field("GatewayService", "link", GatewayJson.LINK)
             .field("Node", CatalogJson.NODE)
             .field("Service", CatalogJson.SERVICE)
             .field("Checks", CatalogJson.CHECK.list());

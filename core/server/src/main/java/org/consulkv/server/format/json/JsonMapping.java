@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// Threading: immutable; each method that declares something returns a new mapping.
 public final class JsonMapping<T> implements JsonType<T> {
   private static final List<String> EXCLUDED_SCOPES =
-      List.of("Namespace", "Partition", "PeerName", "Peer", "SamenessGroup");
+      List.of(
+          "Namespace", "Partition", "DestinationPartition", "PeerName", "Peer", "SamenessGroup");
 
   private final Class<T> type;
   private final List<MappedField> fields;

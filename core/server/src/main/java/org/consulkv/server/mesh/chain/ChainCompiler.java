@@ -35,6 +35,7 @@ import org.consulkv.state.radix.WatchSet;
 /// @see "https://developer.hashicorp.com/consul/api-docs/discovery-chain"
 public final class ChainCompiler {
   private static final String NAMESPACE = "default";
+  private static final String PARTITION = "default";
   private static final String DEFAULT_TIMEOUT = "5s";
   private static final Set<String> HTTP = Set.of("http", "http2", "grpc");
   private static final Set<String> HASHING = Set.of("ring_hash", "maglev");
@@ -65,18 +66,31 @@ public final class ChainCompiler {
   private String changedGatewayMode = "";
   private Duration changedTimeout = Duration.ZERO;
 
+  /// The layouts of a chain.
+  public enum Form {
+    /// As in Consul 1.10 and in the HTTP API: targets are named `web.default.dc1`.
+    CLASSIC,
+    /// As agents of Consul 1.11 and later need it: targets are named `web.default.default.dc1`, and
+    /// splits have their definitions.
+    PARTITIONED
+  }
+
   /// @param datacenter where targets are unless an entry names another datacenter
   /// @param clientDatacenter where the chain is used; its targets need no mesh gateway
   public record Request(
-      String service, String datacenter, String clientDatacenter, ChainOverrides overrides) {}
+      String service,
+      String datacenter,
+      String clientDatacenter,
+      ChainOverrides overrides,
+      Form form) {}
 
   /// @param configured the services whose entries the chain includes. Its reader needs
   ///   `service:read` for them.
   public record Compiled(Fields chain, List<String> configured) {}
 
   private record Target(String service, String subset, String datacenter) {
-    String id() {
-      return (subset.isEmpty() ? "" : subset + ".") + service + "." + NAMESPACE + "." + datacenter;
+    String id(Form form) {
+      return (subset.isEmpty() ? "" : subset + ".") + qualified(service, form) + "." + datacenter;
     }
 
     /// Replaces what a route, split, redirect or failover names. A subset belongs to its service.
@@ -91,8 +105,8 @@ public final class ChainCompiler {
   }
 
   /// @param splitsAgain whether the splitter of the target's service applies
-  /// @param changesHeaders whether a split on the way does; a chain lacks the changes themselves
-  private record Share(Target target, double weight, boolean splitsAgain, boolean changesHeaders) {}
+  /// @param split the last one on the way, with the changes of headers of all
+  private record Share(Target target, double weight, boolean splitsAgain, Fields split) {}
 
   private ChainCompiler(StateView view, WatchSet watches, Request request, String trustDomain) {
     this.view = view;
@@ -119,11 +133,20 @@ public final class ChainCompiler {
         text("ServiceName", request.service())
             .with("Namespace", new Text(NAMESPACE))
             .with("Datacenter", new Text(request.datacenter()));
-    Fields meta =
+    Fields defaults =
         ConfigQueries.get(view, watches, ConfigEntry.SERVICE_DEFAULTS, request.service())
             .value()
-            .map(defaults -> defaults.data().object("Meta"))
+            .map(ConfigEntry::data)
             .orElse(Fields.NONE);
+    if (isPartitioned()) {
+      chain = chain.with("Partition", new Text(PARTITION));
+      List<ConfigValue> extensions = new ArrayList<>(proxyDefaults().objects("EnvoyExtensions"));
+      extensions.addAll(defaults.objects("EnvoyExtensions"));
+      if (!extensions.isEmpty()) {
+        chain = chain.with("EnvoyExtensions", new Items(extensions));
+      }
+    }
+    Fields meta = defaults.object("Meta");
     if (!meta.equals(Fields.NONE)) {
       chain = chain.with("ServiceMeta", meta);
     }
@@ -133,7 +156,10 @@ public final class ChainCompiler {
     if (!effective.equals(ChainOverrides.NONE)) {
       chain = chain.with("CustomizationHash", new Text(effective.customizationHash()));
     }
+    Fields first = nodes.getOrDefault(start, Fields.NONE).object("Resolver");
+    boolean isDefault = first.has("Default") && first.text("Target").equals(id(own));
     return chain
+        .with("Default", new Flag(isDefault))
         .with("Protocol", new Text(protocol))
         .with("StartNode", new Text(start))
         .with("Nodes", new Fields(new LinkedHashMap<>(nodes)))
@@ -158,14 +184,15 @@ public final class ChainCompiler {
       String next = splitter(own.with(definition.object("Destination")));
       routes.add(Fields.NONE.with("Definition", definition).with("NextNode", new Text(next)));
     }
-    return add(node("router", own.service() + "." + NAMESPACE).with("Routes", new Items(routes)));
+    return add(
+        node("router", qualified(own.service(), request.form())).with("Routes", new Items(routes)));
   }
 
   private String splitter(Target target) {
     if (splitsOf(target).isEmpty()) {
       return resolver(target);
     }
-    Fields node = node("splitter", target.service() + "." + NAMESPACE);
+    Fields node = node("splitter", qualified(target.service(), request.form()));
     if (nodes.containsKey(key(node))) {
       return key(node);
     }
@@ -176,7 +203,12 @@ public final class ChainCompiler {
           Fields.NONE
               .with("Weight", new Numeric(Math.round(share.weight() * 100) / 100.0))
               .with("NextNode", new Text(next));
-      splits.add(share.changesHeaders() ? split.with("ChangesHeaders", new Flag(true)) : split);
+      if (isPartitioned()) {
+        split = split.with("Definition", share.split());
+      } else if (HeaderChanges.count(share.split()) > 0) {
+        split = split.with("ChangesHeaders", new Flag(true));
+      }
+      splits.add(split);
       Fields balancer = nodes.getOrDefault(next, Fields.NONE).object("LoadBalancer");
       if (!node.has("LoadBalancer") && HASHING.contains(balancer.text("Policy"))) {
         node = node.with("LoadBalancer", balancer);
@@ -188,7 +220,7 @@ public final class ChainCompiler {
   /// Replaces nested splitters by their splits, in order.
   private List<Share> flatten(Target start) {
     List<Share> flat = new ArrayList<>();
-    Deque<Share> open = new ArrayDeque<>(List.of(new Share(start, 100, true, false)));
+    Deque<Share> open = new ArrayDeque<>(List.of(new Share(start, 100, true, Fields.NONE)));
     while (!open.isEmpty()) {
       Share share = open.removeFirst();
       List<Fields> splits = share.splitsAgain() ? splitsOf(share.target()) : List.of();
@@ -203,15 +235,23 @@ public final class ChainCompiler {
                 next,
                 share.weight() * split.number("Weight") / 100,
                 !FoldedName.same(next.service(), share.target().service()),
-                share.changesHeaders() || changesHeaders(split)));
+                inherit(share.split(), split)));
       }
     }
     return flat;
   }
 
-  private static boolean changesHeaders(Fields split) {
-    return !split.object("RequestHeaders").equals(Fields.NONE)
-        || !split.object("ResponseHeaders").equals(Fields.NONE);
+  /// Only the partitioned form shows the changes, so the other does not pay for merging them.
+  private Fields inherit(Fields outer, Fields inner) {
+    int inherited = HeaderChanges.count(outer);
+    if (inherited == 0) {
+      return inner;
+    }
+    if (!isPartitioned()) {
+      return outer;
+    }
+    countSteps(inherited + HeaderChanges.count(inner));
+    return HeaderChanges.merge(outer, inner);
   }
 
   private List<Fields> splitsOf(Target target) {
@@ -222,7 +262,7 @@ public final class ChainCompiler {
 
   private String resolver(Target requested) {
     Target target = resolve(requested);
-    Fields node = node("resolver", target.id());
+    Fields node = node("resolver", id(target));
     if (nodes.containsKey(key(node))) {
       return key(node);
     }
@@ -255,7 +295,9 @@ public final class ChainCompiler {
     while (true) {
       Fields entry = resolverOf(target);
       countSteps(
-          1 + (target.id().length() + entry.text("DefaultSubset").length()) / CHARS_PER_STEP);
+          1
+              + (target.id(Form.CLASSIC).length() + entry.text("DefaultSubset").length())
+                  / CHARS_PER_STEP);
       Target next = target.with(entry.object("Redirect"));
       if (next.equals(target)) {
         return new Target(
@@ -292,8 +334,8 @@ public final class ChainCompiler {
     Fields defaults = entry(ConfigEntry.SERVICE_DEFAULTS, target.service());
     boolean external = defaults.has("ExternalSNI");
     boolean direct = external || target.datacenter().equals(request.clientDatacenter());
-    String name = target.id() + ".internal." + trustDomain;
-    Fields fields = text("ID", target.id()).with("Service", new Text(target.service()));
+    String name = target.id(Form.CLASSIC) + ".internal." + trustDomain;
+    Fields fields = text("ID", id(target)).with("Service", new Text(target.service()));
     if (!target.subset().isEmpty()) {
       fields = fields.with("ServiceSubset", new Text(target.subset()));
     }
@@ -306,16 +348,42 @@ public final class ChainCompiler {
             .with("ConnectTimeout", new Text(connectTimeout(resolver)))
             .with("SNI", new Text(orElse(defaults.text("ExternalSNI"), name)))
             .with("Name", new Text(name));
-    targets.put(target.id(), external ? fields.with("External", new Flag(true)) : fields);
-    return new Text(target.id());
+    if (isPartitioned()) {
+      boolean dialed = isDialedDirectly(defaults) || isDialedDirectly(proxyDefaults());
+      fields =
+          fields
+              .with("Partition", new Text(PARTITION))
+              .with("TransparentProxy", Fields.NONE.with("DialedDirectly", new Flag(dialed)));
+    }
+    targets.put(id(target), external ? fields.with("External", new Flag(true)) : fields);
+    return new Text(id(target));
+  }
+
+  private static boolean isDialedDirectly(Fields defaults) {
+    return defaults.object("TransparentProxy").has("DialedDirectly");
+  }
+
+  private boolean isPartitioned() {
+    return request.form() == Form.PARTITIONED;
+  }
+
+  private String id(Target target) {
+    return target.id(request.form());
+  }
+
+  private static String qualified(String service, Form form) {
+    return service + "." + NAMESPACE + (form == Form.PARTITIONED ? "." + PARTITION : "");
+  }
+
+  private Fields proxyDefaults() {
+    return entry(ConfigEntry.PROXY_DEFAULTS, ConfigEntry.GLOBAL);
   }
 
   private Fields meshGateway(Fields serviceDefaults) {
-    Fields global = entry(ConfigEntry.PROXY_DEFAULTS, ConfigEntry.GLOBAL);
     String configured =
         orElse(
             serviceDefaults.object("MeshGateway").text("Mode"),
-            global.object("MeshGateway").text("Mode"));
+            proxyDefaults().object("MeshGateway").text("Mode"));
     String mode = orElse(request.overrides().meshGatewayMode(), configured);
     if (!mode.equals(configured)) {
       changedGatewayMode = mode;

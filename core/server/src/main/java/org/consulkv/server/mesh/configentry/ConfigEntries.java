@@ -54,8 +54,14 @@ public final class ConfigEntries {
     return "invalid config entry kind: " + kind;
   }
 
-  private static void refuseExcluded(String kind) {
-    if (ConfigKinds.EXCLUDED.contains(kind)) {
+  /// Whether Consul has this kind for a feature that consul-kv excludes.
+  public static boolean isExcluded(String kind) {
+    return ConfigKinds.EXCLUDED.contains(kind);
+  }
+
+  /// @throws ApiException if the kind is excluded
+  public static void refuseExcluded(String kind) {
+    if (isExcluded(kind)) {
       throw new ApiException(
           ErrorKind.EXCLUDED,
           unknownKind(kind) + "; it configures a feature that consul-kv excludes");

@@ -10,9 +10,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
 import org.consulkv.pki.KeyEncryption;
+import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.server.mesh.configentry.ConfigEntries;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.StateImage;
+import org.consulkv.state.StateVersion;
+import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.EnvoySettings;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +110,46 @@ class ExportLossesTest {
     export(state(RecordType.BINDING_RULE, policy), 10);
     Snapshot both = state(RecordType.BINDING_RULE, policy, role);
     assertThatThrownBy(() -> export(both, 21)).hasMessageContaining("BindType");
+  }
+
+  private static Snapshot imported(Service proxy, int version) throws IOException {
+    var file = new ByteArrayOutputStream();
+    RecordBuilder.encode(RecordBuilder.of("LastIndex", 9)).writeTo(file);
+    file.write(RecordType.REGISTER.number);
+    RecordBuilder.encode(RecordBuilder.of("Node", "n").with("Service", CatalogRecords.write(proxy)))
+        .writeTo(file);
+    var store = new Store();
+    var empty = new ByteArrayOutputStream();
+    new StateImage.Writer(empty, version, 1, 1).finish();
+    store.restore(new ByteArrayInputStream(empty.toByteArray()));
+    var image = new ByteArrayOutputStream();
+    var target = ConsulImport.Target.replacing(store.snapshot(), KeyEncryption.NONE);
+    ConversionReport report =
+        ConsulImport.convert(new ByteArrayInputStream(file.toByteArray()), target, image);
+    assertThat(report.omitted()).hasSize(version == StateVersion.FIRST ? 1 : 0);
+    store.restore(new ByteArrayInputStream(image.toByteArray()));
+    return store.snapshot();
+  }
+
+  @Test
+  void carriesTheEnvoySettingsOfAProxyOnlyToStatesAndReleasesThatHaveThem() throws Exception {
+    String json =
+        """
+        {"ID":"p","Service":"p","Kind":"connect-proxy","Port":1,"Proxy":{"DestinationServiceName":"d",
+         "MutualTLSMode":"strict","AccessLogs":{"Enabled":true},"EnvoyExtensions":[{"Name":"e","Arguments":{"a":"b"}}]}}
+        """;
+    Service proxy = CatalogJson.SERVICE.read(json.getBytes(UTF_8));
+
+    Snapshot later = imported(proxy, StateVersion.ENVOY_SETTINGS);
+    Snapshot first = imported(proxy, StateVersion.FIRST);
+
+    assertThat(later.rows(CatalogTables.SERVICES).toList())
+        .extracting(Service::mesh)
+        .containsExactly(proxy.mesh());
+    assertThat(first.rows(CatalogTables.SERVICES).toList())
+        .extracting(it -> it.mesh().proxy().envoy())
+        .containsExactly(EnvoySettings.NONE);
+    assertNeeds(15, later, "EnvoyExtensions");
   }
 
   @Test
