@@ -40,6 +40,7 @@ import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.rpc.ForeignProtocol;
 import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
@@ -136,6 +137,9 @@ final class ServerNode implements AutoCloseable {
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
     rpcMethods.setStarting(true);
+    if (config.consulClients().enabled()) {
+      rpcMethods.sharePortWith(ForeignProtocol.NOT_LOADED);
+    }
     if (config.audit().enabled()) {
       rpcMethods.audit().enable();
     }

@@ -33,6 +33,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
+import org.consulkv.rpc.ForeignProtocol;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.kv.Key;
@@ -98,6 +99,14 @@ class RunningAgentTest {
           .containsExactly("agent", "build", "consul", "raft", "runtime", "serf_lan", "serf_wan");
       assertThat(self.stats().get("consul")).containsEntry("leader_addr", "127.0.0.1:" + port);
       assertThat(self.debugConfig()).containsEntry("EncryptKey", "hidden");
+    }
+  }
+
+  @Test
+  void reservesTheFirstBytesOfConsulsProtocolBeforeItsModuleIsLoaded() {
+    services = "consul_clients { enabled = true }";
+    try (RunningAgent agent = start()) {
+      assertThat(agent.rpc().otherProtocol()).contains(ForeignProtocol.NOT_LOADED);
     }
   }
 

@@ -16,7 +16,11 @@ public final class ConsulRpcServer {
     agent.tls().trustAgents(agent.identities()::certifiesAgent);
     var subscriptions = new Subscriptions(agent, methods.subscriptionRead(), methods.peeringRead());
     var protocol =
-        new ConsulProtocol(methods.forAgents(), methods.snapshots(), subscriptions::serve);
+        new ConsulProtocol(
+            agent.server().orElseThrow().reads()::isUnconfirmed,
+            methods.forAgents(),
+            methods.snapshots(),
+            subscriptions::serve);
     ModeController modeController = agent.takeover().orElseThrow().modeController();
     agent.rpc().sharePortWith(new VisibleProtocol(protocol, modeController));
     modeController.open();

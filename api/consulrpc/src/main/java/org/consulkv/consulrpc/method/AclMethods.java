@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
@@ -160,6 +161,10 @@ final class AclMethods {
     }
     var own = new TokenReads.Own(call.secret());
     return call.readNow(own, TOKEN)
+        .thenCompose(first ->
+            first.isMissing()
+                ? readAfterCatchUp(call, own)
+                : CompletableFuture.completedFuture(first))
         .thenCompose(now -> {
           if (now.isMissing() || !call.blocks()) {
             return CompletableFuture.completedFuture(now);
@@ -173,6 +178,21 @@ final class AclMethods {
                 call.envelope().ignoringToken(true);
                 return call.readNow(own, TOKEN);
               });
+        });
+  }
+
+  /// An agent caches that a token is missing, and its read is stale, so this server first learns
+  /// what the leader knows. Without a leader, a state that was current once still decides.
+  private static CompletableFuture<Answer> readAfterCatchUp(Call call, TokenReads.Own own) {
+    Server server = call.methods.server;
+    CompletableFuture<Void> refreshed =
+        server.tokens().refresh(own.secret()).orElse(CompletableFuture.completedFuture(null));
+    return call.follow(refreshed.handle((_, _) -> server.reads().isUnconfirmed()))
+        .thenCompose(unconfirmed -> {
+          if (unconfirmed) {
+            throw call.methods.unconfirmed();
+          }
+          return call.readNow(own, TOKEN);
         });
   }
 

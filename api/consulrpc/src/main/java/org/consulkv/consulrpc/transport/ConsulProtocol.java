@@ -8,6 +8,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -38,11 +39,17 @@ public final class ConsulProtocol implements ForeignProtocol {
   private final Set<String> services;
   private final Snapshots snapshots;
   private final BiConsumer<ChannelPipeline, RpcPeer> grpc;
+  private final BooleanSupplier lacksAuthority;
 
   /// @param methods all that calls can reach
   /// @param grpc appends the handlers of HTTP/2
+  /// @param lacksAuthority whether this server may not know the issuer of a valid certificate yet
   public ConsulProtocol(
-      RpcMethods methods, Snapshots snapshots, BiConsumer<ChannelPipeline, RpcPeer> grpc) {
+      BooleanSupplier lacksAuthority,
+      RpcMethods methods,
+      Snapshots snapshots,
+      BiConsumer<ChannelPipeline, RpcPeer> grpc) {
+    this.lacksAuthority = lacksAuthority;
     this.grpc = grpc;
     this.methods = methods;
     this.snapshots = snapshots;
@@ -113,6 +120,12 @@ public final class ConsulProtocol implements ForeignProtocol {
 
     @Override
     Outcome read(ByteBuf in) {
+      if (connection.caller() == CallerRole.ANONYMOUS && lacksAuthority.getAsBoolean()) {
+        LOG.atDebug()
+            .addKeyValue("address", connection.pipeline().channel().remoteAddress())
+            .log("closed an RPC connection, because this server has not caught up yet");
+        return Outcome.REFUSED;
+      }
       return accept(in.readUnsignedByte(), connection) ? Outcome.ACCEPTED : Outcome.REFUSED;
     }
   }

@@ -174,7 +174,8 @@ class ConsulProtocolTest {
 
   private RpcServer start(Optional<RpcTls> tls, Snapshots api) throws IOException {
     var own = new RpcMethods();
-    own.sharePortWith(new ConsulProtocol(counting(), api, (_, _) -> executed.incrementAndGet()));
+    own.sharePortWith(
+        new ConsulProtocol(() -> false, counting(), api, (_, _) -> executed.incrementAndGet()));
     return listen(own, tls);
   }
 

@@ -78,7 +78,9 @@ class YamuxCodecTest {
                     1,
                     Duration.ZERO,
                     _ -> new RpcException(RpcException.Reason.UNREACHABLE, "no streams"))));
-    assertThat(new ConsulProtocol(methods, (_, _, _) -> {}, (_, _) -> {}).accept(4, connection))
+    assertThat(
+            new ConsulProtocol(() -> false, methods, (_, _, _) -> {}, (_, _) -> {})
+                .accept(4, connection))
         .isTrue();
     assertThat(send(new Frame(WINDOW_UPDATE, SYN, 1, 0)))
         .containsExactly(new Frame(WINDOW_UPDATE, ACK, 1, 0));

@@ -34,6 +34,8 @@ public final class ReadBarrier implements ReplicaStatus {
   /// Whether a leader has confirmed once that the state was up to date. Before, it may be empty.
   private volatile boolean wasCurrent;
 
+  private volatile boolean hasCaughtUp;
+
   public ReadBarrier(ReplicatedLog<Outcome> log, Store store, LeaderRetry leaderWait) {
     this.log = log;
     this.store = store;
@@ -100,9 +102,17 @@ public final class ReadBarrier implements ReplicaStatus {
   /// Like a default [#barrier(Consistency)], for callers that cannot turn to another server: a
   /// healthy follower has `rpc_hold_timeout` to catch up.
   public CompletableFuture<Void> catchUp() {
-    return leaderWait.call(
-        CallerId.SYSTEM,
-        () -> attempt(() -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
+    return leaderWait
+        .call(
+            CallerId.SYSTEM,
+            () -> attempt(() -> new LogException(LogException.Reason.NO_LEADER, BEHIND)))
+        .thenRun(() -> hasCaughtUp = true);
+  }
+
+  /// Whether no leader has confirmed the state since this server started. It may then be empty or
+  /// much older than before the start, so that a missing token or certificate proves nothing.
+  public boolean isUnconfirmed() {
+    return !hasCaughtUp && !wasCurrent && !log.leads();
   }
 
   private CompletableFuture<Void> attempt(Supplier<RuntimeException> ifBehind) {
