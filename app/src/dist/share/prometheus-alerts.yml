@@ -108,6 +108,13 @@ groups:
           summary: A server of Consul runs beside the servers that have replaced it.
           guide: docs/guides/monitoring.md#consuloldserverruns
 
+      - alert: ConsulUnsupportedAgent
+        expr: max by (job) (consul_members_unsupported_agents) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The release or a proxy of a client agent of Consul is not supported.
+          guide: docs/guides/monitoring.md#consulunsupportedagent
+
       - alert: ConsulRemovalBrakeHolds
         expr: max by (job, kind) (consul_removal_brake_holds) > 0
         labels: { severity: warning }

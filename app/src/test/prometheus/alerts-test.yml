@@ -210,6 +210,20 @@ tests:
               summary: A server of Consul runs beside the servers that have replaced it.
               guide: docs/guides/monitoring.md#consuloldserverruns
 
+  - name: an unsupported agent of Consul joins
+    interval: 1m
+    input_series:
+      - { series: 'consul_members_unsupported_agents{job="consul-kv",instance="a"}', values: 0x4 1x5 }
+    alert_rule_test:
+      - { alertname: ConsulUnsupportedAgent, eval_time: 4m, exp_alerts: [] }
+      - alertname: ConsulUnsupportedAgent
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: consul-kv }
+            exp_annotations:
+              summary: The release or a proxy of a client agent of Consul is not supported.
+              guide: docs/guides/monitoring.md#consulunsupportedagent
+
   - name: the memory of the smaller server fills
     interval: 1m
     input_series:

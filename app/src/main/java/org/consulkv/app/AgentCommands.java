@@ -124,7 +124,8 @@ final class AgentCommands implements AgentRuntime {
     @Override
     public ImportReport preview(InputStream state) throws IOException {
       ConversionReport report = ConsulImport.preview(state);
-      return new ImportReport(report.included(), report.omitted(), report.lostProtections());
+      return new ImportReport(
+          report.included(), report.omitted(), report.lostProtections(), report.features());
     }
 
     @Override

@@ -99,7 +99,7 @@ class SwitchTest {
         .startsWith("409 servers of HashiCorp Consul are alive");
     assertThat(consul("migrate", "switch", "-from=" + leader().api))
         .startsWith("1 ")
-        .contains("-from lacks the server old-");
+        .contains("-from lacks servers: old-");
     assertThat(migrate("-http-addr=" + leader().api))
         .startsWith("1 ")
         .contains("-http-addr must name a server of consul-kv");

@@ -50,6 +50,7 @@ import org.consulkv.node.sync.RemoteCatalogClient;
 import org.consulkv.node.sync.RemoteCheckSource;
 import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.node.sync.ServerCatalogClient;
+import org.consulkv.node.takeover.ConsulAgentMonitor;
 import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
@@ -314,13 +315,28 @@ record ClusterNode(
   ///
   /// @param stop ends this agent
   Optional<Takeover> startTakeover(
-      Supplier<AgentConfig> config, ClusterMembership cluster, Metrics metrics, Runnable stop) {
+      Supplier<AgentConfig> config,
+      ClusterMembership cluster,
+      Metrics metrics,
+      Timers timers,
+      Runnable stop) {
     return modeController()
         .map(modeController -> {
           Server server = server().orElseThrow();
+          var monitor = ConsulAgentMonitor.start(cluster, server, modeController, timers);
+          metrics.gauge(
+              GaugeMetric.MEMBERS_UNSUPPORTED_AGENTS, () -> monitor.findings().unsupportedAgents());
           var takeover =
               new Takeover(
-                  modeController, config, tls()::calls, cluster, servers, server, rpc, stop);
+                  modeController,
+                  monitor,
+                  config,
+                  tls()::calls,
+                  cluster,
+                  servers,
+                  server,
+                  rpc,
+                  stop);
           takeover.addTo(rpcMethods);
           metrics.gauge(
               GaugeMetric.MEMBERS_CONFLICTING_SERVERS, () -> modeController.conflicts().size());
@@ -333,12 +349,17 @@ record ClusterNode(
       Supplier<AgentConfig> config,
       ClusterMembership cluster,
       ServiceIdentities identities,
+      Optional<Takeover> takeover,
       Clock clock) {
     var diagnostics =
         new DiagnosticsCollector(
             config,
             server(),
             () -> modeController().map(ModeController::conflicts).orElse(List.of()),
+            () ->
+                takeover
+                    .map(it -> it.monitor().findings())
+                    .orElse(ConsulAgentMonitor.Findings.NONE),
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
             new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));

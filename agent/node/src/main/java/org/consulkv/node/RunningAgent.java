@@ -127,8 +127,11 @@ public final class RunningAgent implements Agent {
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
-    takeover = node.startTakeover(this::config, cluster, metrics, () -> ended.complete(0));
-    diagnostics = node.startDiagnostics(this::config, cluster, identities, dependencies.clock());
+    takeover =
+        node.startTakeover(
+            this::config, cluster, metrics, dependencies.timers(), () -> ended.complete(0));
+    diagnostics =
+        node.startDiagnostics(this::config, cluster, identities, takeover, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
     lastKnown =
         LastKnown.start(config, dependencies, node.router(), node.views(), local.state(), metrics);
@@ -479,6 +482,7 @@ public final class RunningAgent implements Agent {
   public void close() {
     SERVER_LOG.info("shutting down server");
     lastKnown.ifPresent(LastKnown::close);
+    takeover.ifPresent(it -> it.monitor().close());
     identities.close();
     local.close();
     metrics.close();

@@ -27,6 +27,7 @@ import org.consulkv.node.diagnostics.DiagnosticsCalls.Protection;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Replica;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
+import org.consulkv.node.takeover.ConsulAgentMonitor;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition;
@@ -52,6 +53,7 @@ public final class DiagnosticsCollector implements Diagnostics {
   private final Supplier<AgentConfig> config;
   private final Optional<Server> server;
   private final Supplier<List<String>> conflicts;
+  private final Supplier<ConsulAgentMonitor.Findings> consulAgents;
   private final ServerLinks links;
   private final TokenProbe tokens;
   private final CertificateProbe certificates;
@@ -73,12 +75,14 @@ public final class DiagnosticsCollector implements Diagnostics {
       Supplier<AgentConfig> config,
       Optional<Server> server,
       Supplier<List<String>> conflicts,
+      Supplier<ConsulAgentMonitor.Findings> consulAgents,
       ServerLinks links,
       TokenProbe tokens,
       CertificateProbe certificates) {
     this.config = config;
     this.server = server;
     this.conflicts = conflicts;
+    this.consulAgents = consulAgents;
     this.links = links;
     this.tokens = tokens;
     this.certificates = certificates;
@@ -199,7 +203,7 @@ public final class DiagnosticsCollector implements Diagnostics {
         measured.join(),
         server
             .map(own -> replica(own, now))
-            .orElse(new Replica(false, false, 0, 0, 0, 0, 0, false, List.of())),
+            .orElse(new Replica(false, false, 0, 0, 0, 0, 0, false, List.of(), List.of(), 0)),
         server.map(DiagnosticsCollector::backups).orElse(new Backups(0, 0, "", 0)),
         expiries.join(),
         reached.join(),
@@ -258,7 +262,11 @@ public final class DiagnosticsCollector implements Diagnostics {
         server.capacity().known(),
         server.replicas().differing(),
         now.consulClients().enabled(),
-        conflicts.get());
+        conflicts.get(),
+        consulAgents.get().unsupported().stream()
+            .map(it -> it.node() + ": " + it.reason())
+            .toList(),
+        consulAgents.get().strandedAgents());
   }
 
   private static Backups backups(Server server) {

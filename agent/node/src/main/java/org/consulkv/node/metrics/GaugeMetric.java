@@ -118,6 +118,11 @@ public enum GaugeMetric implements Metric {
       "Servers of Consul that run in the pool although this server has replaced them. Not in"
           + " Consul."),
   MEMBERS_SERVERS("members.servers", "servers", "Servers in the Raft group."),
+  MEMBERS_UNSUPPORTED_AGENTS(
+      "members.unsupported_agents",
+      "agents",
+      "Client agents of Consul whose release or proxies this server does not support. Not in"
+          + " Consul."),
   MESH_ACTIVE_ROOT_CA_EXPIRY(
       "mesh.active-root-ca.expiry",
       "seconds",

@@ -53,6 +53,10 @@ public final class ModeController implements AutoCloseable {
   private static final String SETTLED_FILE = "consul-clients-settled";
 
   private static final ModeChoice CONFIGURED_TO_SERVE = new ModeChoice(0, Mode.SERVING);
+
+  /// The request that ends the standby.
+  static final String SERVE_REQUEST = "PUT /v1/operator/consul-clients?mode=serving";
+
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /// Anybody who can gossip can claim to be a server.
@@ -126,6 +130,13 @@ public final class ModeController implements AutoCloseable {
   /// Starts to follow the mode. Call it when the server port understands Consul's protocol.
   public synchronized void open() {
     opened = true;
+    if (decision.mode() == Mode.STANDBY) {
+      LOG.atInfo()
+          .addKeyValue("request", SERVE_REQUEST)
+          .log(
+              "this server stands by, so the client agents of HashiCorp Consul do not use it; run"
+                  + " \"consul migrate switch\" or, in a new datacenter, send this request");
+    }
     servers.onChange(this::updateSoon);
     cluster.onMember(event -> {
       if (MemberTags.isServer(event.member().tags())) {

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stop ends this agent
 public record Takeover(
     ModeController modeController,
+    ConsulAgentMonitor monitor,
     Supplier<AgentConfig> config,
     Supplier<Optional<RpcTls>> tls,
     ClusterMembership cluster,
@@ -60,6 +61,8 @@ public record Takeover(
   /// @param arrived the number of Consul's client agents that are alive and have got an answer
   /// @param awaited the names of the others that are alive
   /// @param ownClients the number of this program's client agents that are alive
+  /// @param releases of Consul's agents that are alive
+  /// @param unsupported as [ConsulAgentMonitor.Findings#unsupported]
   public record Status(
       String mode,
       List<Answer> servers,
@@ -67,9 +70,11 @@ public record Takeover(
       List<String> conflicts,
       int arrived,
       List<String> awaited,
-      int ownClients) {
+      int ownClients,
+      List<ConsulAgentMonitor.ReleaseGroup> releases,
+      List<ConsulAgentMonitor.Unsupported> unsupported) {
     public static final Status OFF =
-        new Status("off", List.of(), List.of(), List.of(), 0, List.of(), 0);
+        new Status("off", List.of(), List.of(), List.of(), 0, List.of(), 0, List.of(), List.of());
   }
 
   /// The answer of a member of the Raft group, or of a server that may become one.
@@ -141,7 +146,9 @@ public record Takeover(
         modeController.conflicts(),
         ofConsul.size() - awaited.size(),
         awaited,
-        clients.size() - ofConsul.size());
+        clients.size() - ofConsul.size(),
+        monitor.releases(),
+        monitor.findings().unsupported());
   }
 
   /// Chooses the mode. The other servers adopt it shortly after the future has completed. It fails

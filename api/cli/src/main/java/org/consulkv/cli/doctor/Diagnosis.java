@@ -80,6 +80,7 @@ final class Diagnosis {
     leader(network);
     failedMembers();
     releases();
+    consulAgents();
     facts.health().ifPresent(this::health);
     clocks();
     snapshots();
@@ -204,6 +205,19 @@ final class Diagnosis {
     if (byRelease.size() > 1) {
       byRelease.forEach((release, nodes) ->
           report.add(WARNING, Problem.MIXED_RELEASES, release + ": " + some(nodes)));
+    }
+  }
+
+  /// All servers see the same agents, so each is reported once.
+  private void consulAgents() {
+    List<JsonObject> replicas = servers.stream().map(server -> server.object("Replica")).toList();
+    replicas.stream()
+        .flatMap(replica -> replica.list("Unsupported").stream().map(JsonObject::textOf))
+        .distinct()
+        .forEach(agent -> report.add(WARNING, Problem.CONSUL_AGENT, agent));
+    long stranded = replicas.stream().mapToLong(it -> it.number("StrandedAgents")).max().orElse(0);
+    if (stranded > 0) {
+      report.add(CRITICAL, Problem.CONSUL_STANDBY, "agents without a server: " + stranded);
     }
   }
 

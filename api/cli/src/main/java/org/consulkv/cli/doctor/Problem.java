@@ -51,6 +51,18 @@ enum Problem {
       Stop it, and disable its service. Then run "consul migrate switch" again, which removes it \
       from the pool and changes the gossip key.\
       """),
+  CONSUL_STANDBY(
+      "The servers stand by, so the client agents of Consul have no server",
+      """
+      In a new datacenter, send PUT /v1/operator/consul-clients?mode=serving. If servers of Consul \
+      have the data, start them instead, and run "consul migrate switch".\
+      """),
+  CONSUL_AGENT(
+      "The release or a proxy of an agent of Consul is not supported",
+      """
+      Install the community edition of Consul 1.7 to 1.21 there, or consul-kv. Deregister mesh and \
+      API gateways, and give transparent proxies explicit upstreams.\
+      """),
   NETWORK_LOSSY(
       "The network between agents loses packets",
       """

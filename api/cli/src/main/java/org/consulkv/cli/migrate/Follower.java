@@ -192,6 +192,7 @@ final class Follower {
       new ImportReport(
               unreported(report.object("Included")),
               unreported(report.object("Omitted")),
+              List.of(),
               List.of())
           .print(terminal);
     }

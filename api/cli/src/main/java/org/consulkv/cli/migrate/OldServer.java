@@ -100,6 +100,16 @@ record OldServer(Client api, JsonObject self) {
         .put("Connect", config.isTrue("ConnectEnabled"));
   }
 
+  /// Whether it says that `peering.enabled` is off, in which case it refuses to list peerings.
+  boolean disablesPeering() {
+    return Boolean.FALSE.equals(self.object("DebugConfig").get("PeeringEnabled"));
+  }
+
+  boolean offersGrpc() {
+    JsonObject tags = self.object("Member").object("Tags");
+    return tags.has("grpc_port") || tags.has("grpc_tls_port");
+  }
+
   boolean usesAutoConfig() {
     return self.object("DebugConfig").object("AutoConfig").object("Authorizer").isTrue("Enabled");
   }

@@ -40,11 +40,14 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
     JsonObject status = Requests.object(ours.api().get(NewServers.PATH).param("try-tls", ""));
     var checks = new SwitchChecks(old, ours.api(), status);
     checkMembers(old, cluster.leader(), status, checks);
+    var features = new FeatureChecks(old, checks, terminal);
+    features.releases(status);
+    features.peerings(cluster.leader());
     for (JsonObject server : status.objects("Servers")) {
       String mode = server.object("State").text("Mode");
-      checks.require(
-          mode.isEmpty() || mode.equals("standby"),
-          server.text("Node") + " has the mode " + mode + "; the new servers must be in standby");
+      if (!mode.isEmpty() && !mode.equals("standby")) {
+        checks.refuse("the new servers must be in standby, but are " + mode, server.text("Node"));
+      }
     }
     checks.require(
         overwrite || !Follower.hasData(ours.api()),
@@ -53,6 +56,8 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
       String _ = Requests.download(cluster.leader().api().get("/v1/snapshot"), file);
       ImportReport report = ImportReport.of(Channels.newInputStream(file.position(0)), reader);
       report.print(terminal);
+      features.objects(
+          report.features(), Requests.objects(ours.api().get("/v1/internal/ui/agents")));
       for (String lost : report.lostProtections()) {
         checks.require(force, "a restore needs -force, because it omits " + lost);
       }
@@ -63,6 +68,7 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
       }
     }
     old.forEach(server -> warnOfLosses(cluster.leader().api(), server.name()));
+    features.warnOfGrpc();
     checks.pass();
     return cluster;
   }
@@ -73,18 +79,16 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
     for (JsonObject server : status.objects("ConsulServers")) {
       servers.add(server.text("Node"));
       // Otherwise nothing would show when it has stopped.
-      checks.require(
-          server.isTrue("Reachable"),
-          "the new servers cannot connect to "
-              + server.text("Node")
-              + " at "
-              + server.text("Address"));
-      checks.require(
-          server.text("TLSError").isEmpty(),
-          "TLS fails between the new servers and "
-              + server.text("Node")
-              + ": "
-              + server.text("TLSError"));
+      if (!server.isTrue("Reachable")) {
+        checks.refuse(
+            "the new servers cannot connect to Consul's",
+            server.text("Node") + " at " + server.text("Address"));
+      }
+      if (!server.text("TLSError").isEmpty()) {
+        checks.refuse(
+            "TLS fails between the new servers and Consul's (" + server.text("TLSError") + ")",
+            server.text("Node"));
+      }
     }
     List<String> named = old.stream().map(OldServer::name).toList();
     checks.require(
@@ -93,9 +97,9 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
     Requests.object(leader.api().get("/v1/operator/raft/configuration"))
         .objects("Servers")
         .forEach(peer -> servers.add(peer.text("Node")));
-    for (String server : servers) {
-      checks.require(named.contains(server), "-from lacks the server " + server);
-    }
+    servers.stream()
+        .filter(server -> !named.contains(server))
+        .forEach(server -> checks.refuse("-from lacks servers", server));
     checks.require(
         leader.raft().voters().size() > 1,
         "Consul has one voter, which accepts writes until it stops; add a second server first");

@@ -1,11 +1,14 @@
 package org.consulkv.cli.migrate;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.json.JsonObject;
@@ -27,26 +30,33 @@ final class SwitchChecks {
               "VerifyIncoming", "verify_incoming",
               "AutoEncrypt", "auto_encrypt.allow_tls"));
 
-  private final List<String> problems = new ArrayList<>();
+  private static final int MAX_NAMED = 10;
+
+  /// Each problem, with the servers or objects that have it.
+  private final Map<String, SortedSet<String>> problems = new LinkedHashMap<>();
 
   /// Runs the checks of both directions.
   ///
   /// @param status of the new servers
   SwitchChecks(List<OldServer> old, Client newApi, JsonObject status) {
+    Map<String, JsonObject> ours = new TreeMap<>();
     for (JsonObject server : status.objects("Servers")) {
-      String error = server.text("Error");
-      require(error.isEmpty(), "new server " + server.text("Node") + ": " + error);
-      if (error.isEmpty()) {
-        old.forEach(it -> compare(it, server.text("Node"), server.object("State")));
+      if (server.text("Error").isEmpty()) {
+        ours.put(server.text("Node"), server.object("State").object("Settings"));
+      } else {
+        refuse("new servers do not answer (" + server.text("Error") + ")", server.text("Node"));
       }
     }
+    Map<String, JsonObject> theirs = new TreeMap<>();
+    old.forEach(server -> theirs.put(server.name(), server.settings()));
+    compare(theirs, ours);
     require(
         status.number("OwnClients") == 0,
         status.number("OwnClients")
             + " client agents of consul-kv are in the pool, and cannot use Consul's servers");
-    for (OldServer server : old) {
-      require(!server.usesAutoConfig(), server.name() + " uses auto_config, which is unsupported");
-    }
+    old.stream()
+        .filter(OldServer::usesAutoConfig)
+        .forEach(server -> refuse("auto_config is not supported; use auto_encrypt", server.name()));
     for (Client api : List.of(old.getFirst().api(), newApi)) {
       List<?> datacenters = JsonObject.listOf(api.get("/v1/catalog/datacenters").sendOk().json());
       require(
@@ -55,37 +65,60 @@ final class SwitchChecks {
     }
   }
 
-  private void compare(OldServer old, String node, JsonObject state) {
-    JsonObject theirs = old.settings();
-    JsonObject ours = state.object("Settings");
-    SETTINGS.forEach((field, key) ->
-        require(
-            Objects.equals(theirs.get(field), ours.get(field)),
-            String.format(
-                Locale.ROOT,
-                "%s differs: %s has \"%s\", %s has \"%s\"",
-                key,
-                old.name(),
-                theirs.get(field),
-                node,
-                ours.get(field))));
-    require(
-        ours.isTrue("Connect") || !theirs.isTrue("Connect"),
-        "connect.enabled is set on " + old.name() + ", but not on " + node);
+  /// Both maps have the settings of servers by their names.
+  private void compare(Map<String, JsonObject> theirs, Map<String, JsonObject> ours) {
+    SETTINGS.forEach((field, key) -> {
+      Map<String, List<String>> byValue = new LinkedHashMap<>();
+      for (Map<String, JsonObject> servers : List.of(theirs, ours)) {
+        servers.forEach((name, settings) ->
+            byValue
+                .computeIfAbsent(String.valueOf(settings.get(field)), _ -> new ArrayList<>())
+                .add(name));
+      }
+      require(
+          byValue.size() < 2,
+          byValue.entrySet().stream()
+              .map(it -> '"' + it.getKey() + "\" on " + some(it.getValue(), it.getValue().size()))
+              .collect(Collectors.joining("; ", key + " differs: ", "")));
+    });
+    if (theirs.values().stream().anyMatch(settings -> settings.isTrue("Connect"))) {
+      ours.forEach((name, settings) -> {
+        if (!settings.isTrue("Connect")) {
+          refuse("Consul has connect.enabled; set it on the new servers, too", name);
+        }
+      });
+    }
+  }
+
+  /// Adds a server or object to the line of a problem.
+  void refuse(String problem, String subject) {
+    problems.computeIfAbsent(problem, _ -> new TreeSet<>()).add(subject);
+  }
+
+  /// Lists the first names, without characters that would control a terminal.
+  ///
+  /// @param total of all, also those that are not among the names
+  static String some(Collection<String> names, long total) {
+    List<String> first = names.stream().limit(MAX_NAMED).toList();
+    return String.join(", ", first).replaceAll("\\p{Cc}", "?")
+        + (total > first.size() ? " and " + (total - first.size()) + " more" : "");
   }
 
   void require(boolean condition, String problem) {
     if (!condition) {
-      problems.add(problem);
+      problems.putIfAbsent(problem, new TreeSet<>());
     }
   }
 
   /// @throws CommandError with all problems, if there is one
   void pass() {
     if (!problems.isEmpty()) {
-      throw new CommandError(
-          "Refused, nothing was changed:\n  "
-              + String.join("\n  ", problems.stream().distinct().toList()));
+      var text = new StringBuilder("Refused, nothing was changed:");
+      problems.forEach((problem, subjects) ->
+          text.append("\n  ")
+              .append(problem)
+              .append(subjects.isEmpty() ? "" : ": " + some(subjects, subjects.size())));
+      throw new CommandError(text.toString());
     }
   }
 }

@@ -167,6 +167,15 @@ class DoctorTest {
             "critical data-differs servers with another checksum than s1: 1",
             t -> t.server(0).object("Replica").put("Differing", 1)),
         new Case(
+            "critical consul-standby agents without a server: 2",
+            t -> t.server(1).object("Replica").put("StrandedAgents", 2)),
+        new Case(
+            "warning consul-agent c1: too new",
+            t -> {
+              t.server(0).object("Replica").put("Unsupported", List.of("c1: too new"));
+              t.server(1).object("Replica").put("Unsupported", List.of("c1: too new"));
+            }),
+        new Case(
             "critical consul-server s1 sees old-1",
             t -> t.server(0).object("Replica").put("Conflicts", List.of("old-1"))),
         new Case(

@@ -51,7 +51,9 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("CapacityBytes")
           .field("Differing")
           .field("ConsulClients")
-          .field("Conflicts");
+          .field("Conflicts")
+          .field("Unsupported")
+          .field("StrandedAgents");
   private static final JsonMapping<Backups> BACKUPS =
       JsonMapping.of(Backups.class)
           .field("IntervalMillis")

@@ -8,6 +8,8 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.node.takeover.ConsulAgentMonitor.ReleaseGroup;
+import org.consulkv.node.takeover.ConsulAgentMonitor.Unsupported;
 import org.consulkv.node.takeover.ConsulServer;
 import org.consulkv.node.takeover.Mode;
 import org.consulkv.node.takeover.Takeover;
@@ -55,6 +57,15 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
           .field("Running")
           .field("Reachable")
           .field("TLSError");
+  private static final JsonMapping<ReleaseGroup> RELEASE =
+      JsonMapping.of(ReleaseGroup.class)
+          .field("Release")
+          .computed("Supported", JsonTypes.FLAG, group -> group.support().isServed())
+          .computed("Note", JsonTypes.TEXT, group -> group.support().description())
+          .field("Count")
+          .field("Nodes");
+  private static final JsonMapping<Unsupported> UNSUPPORTED =
+      JsonMapping.of(Unsupported.class).field("Node").field("Reason");
   private static final JsonMapping<Status> STATUS =
       JsonMapping.of(Status.class)
           .field("Mode")
@@ -63,7 +74,9 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
           .field("Conflicts")
           .field("Arrived")
           .field("Awaited")
-          .field("OwnClients");
+          .field("OwnClients")
+          .field("Releases", RELEASE.list())
+          .field("Unsupported", UNSUPPORTED.list());
 
   public void addTo(Routes routes) {
     routes

@@ -24,6 +24,8 @@ import { AGENTS, ALIVE, LEFT, release, releaseText } from "./agents.js";
  */
 
 const OPERATOR_QUERY = { needs: 'operator = "read"', pollMillis: 2000 };
+const CONSUL_CLIENTS = { path: "operator/consul-clients", ...OPERATOR_QUERY, pollMillis: 5000 };
+const NAMED_AGENTS = 5;
 
 /** The servers as the leader sees them. */
 export default class ServersPage extends View {
@@ -32,20 +34,31 @@ export default class ServersPage extends View {
     const agents = this.watch({ ...AGENTS, params: { filter: "Server == true" } }).data ?? [];
     return html`
       ${heading("Servers", { below: "The members of the Raft group, as the leader sees them" })}
-      ${this.#consulServers()} ${loaded(state, (data) => servers(data, agents))}
+      ${this.#consulServers()} ${this.#consulAgents()} ${loaded(state, (data) => servers(data, agents))}
       ${state.error?.isTemporary ? this.#lastKnownMembers() : nothing} ${this.#datacenters()}
     `;
   }
 
   /** Warns of servers of Consul that run although these servers have replaced them. */
   #consulServers() {
-    const status = this.watch({ path: "operator/consul-clients", ...OPERATOR_QUERY, pollMillis: 5000 });
     /** @type {string[]} */
-    const names = status.data?.Conflicts ?? [];
+    const names = this.watch(CONSUL_CLIENTS).data?.Conflicts ?? [];
     if (names.length === 0) return nothing;
     return problem(
       `Servers of Consul run in the pool: ${names.join(", ")}. Agents may read outdated data from them. ` +
         "Stop them, and change the gossip key.",
+    );
+  }
+
+  /** Warns of client agents of Consul that these servers do not serve correctly. */
+  #consulAgents() {
+    /** @type {{ Node: string, Reason: string }[]} */
+    const agents = this.watch(CONSUL_CLIENTS).data?.Unsupported ?? [];
+    if (agents.length === 0) return nothing;
+    const named = agents.slice(0, NAMED_AGENTS).map(({ Node, Reason }) => `${Node} (${Reason})`);
+    return problem(
+      `Agents of Consul are not supported: ${named.join(", ")}${agents.length > NAMED_AGENTS ? " and more" : ""}. ` +
+        "Change their release, or deregister these proxies.",
     );
   }
 

@@ -1,5 +1,7 @@
 package org.consulkv.server.cluster.migration;
 
+import java.util.Optional;
+import org.consulkv.base.release.ConsulFeature;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.Snapshot;
@@ -36,6 +38,23 @@ final class CatalogRecords {
         .node(node)
         .build()
         .withDefaultPort();
+  }
+
+  /// Reports a proxy or gateway for the checks before a switch.
+  ///
+  /// @param registration the record that has the service, and the fields that it does not keep
+  static void reportFeatures(Service service, RecordFields registration, ConversionReport report) {
+    Optional<ConsulFeature> feature =
+        ConsulFeature.ofService(service.kind(), service.mesh().proxy().mode());
+    if (feature.isEmpty()) {
+      return;
+    }
+    report.use(feature.get(), service.node(), service.id());
+    // A view of its own, because reading a field marks it as supported.
+    RecordFields proxy = RecordFields.of(registration.value("Service")).object("Proxy");
+    if (proxy.objects("Upstreams", it -> it.text("DestinationPeer").isEmpty()).contains(false)) {
+      report.use(ConsulFeature.PEERED_UPSTREAM, service.node(), service.id());
+    }
   }
 
   static RecordBuilder write(Service service) {

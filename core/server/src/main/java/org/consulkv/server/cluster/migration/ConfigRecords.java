@@ -12,6 +12,7 @@ import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgReader;
+import org.consulkv.base.release.ConsulFeature;
 import org.consulkv.server.mesh.configentry.ConfigStructs;
 import org.consulkv.server.mesh.intention.Intention;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -61,6 +62,16 @@ final class ConfigRecords {
     }
     return new ConfigEntry(
         kind.toUtf8(), in.text("Name"), data, in.createIndex(), in.modifyIndex());
+  }
+
+  /// Reports an entry of an excluded feature for the checks before a switch.
+  static void reportFeature(ConfigEntry entry, ConversionReport report) {
+    String name = entry.kind() + "/" + entry.name();
+    ConsulFeature.ofEntry(entry.kind()).ifPresent(feature -> report.use(feature, "", name));
+    if (entry.kind().equals(ConfigEntry.SERVICE_DEFAULTS)
+        && entry.data().object("Destination").number("Port") != 0) {
+      report.use(ConsulFeature.DESTINATION, "", name);
+    }
   }
 
   private static Text time(RecordFields in, String name) {
@@ -116,13 +127,22 @@ final class ConfigRecords {
     Map<String, Fields> originals = new HashMap<>();
     given.data().objects("Sources").forEach(source -> originals.put(source.text("Name"), source));
     ConfigEntry parsed =
-        ConfigStructs.parse(given.kind(), withLegacyFields(given.data(), Map.of()));
+        ConfigStructs.parse(given.kind(), withLegacyFields(withoutDerived(given), Map.of()));
     return new ConfigEntry(
         parsed.kind(),
         parsed.name(),
         withLegacyFields(parsed.data(), originals),
         given.createIndex(),
         given.modifyIndex());
+  }
+
+  /// Later releases store a copy of `Config.protocol` in `proxy-defaults`.
+  private static Fields withoutDerived(ConfigEntry entry) {
+    Fields data = entry.data();
+    boolean isCopy =
+        entry.kind().equals(ConfigEntry.PROXY_DEFAULTS)
+            && data.text("Protocol").equalsIgnoreCase(data.object("Config").text("protocol"));
+    return isCopy ? data.with("Protocol", new Text("")) : data;
   }
 
   /// Replaces the fields that only intentions with an id have. They are stored, but not accepted in

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -15,6 +16,7 @@ import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgMap;
+import org.consulkv.base.release.ConsulFeature;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.server.engine.error.ApiException;
@@ -228,7 +230,9 @@ public final class ConsulImport {
   private void read(Converter converter) throws IOException {
     RecordFields in = RecordFields.of(records.value());
     String type = RecordType.label(records.type());
-    if (in.isOutOfScope()) {
+    Optional<String> scope = in.otherScope();
+    if (scope.isPresent()) {
+      report.use(ConsulFeature.OTHER_SCOPE, "", scope.get());
       report.omit(type + " records", "namespaces, partitions and peers are not supported");
       return;
     }
@@ -272,6 +276,7 @@ public final class ConsulImport {
           node.modifyIndex() == 0 ? node.withIndexes(lastIndex, lastIndex) : node);
     }
     if (service != null) {
+      CatalogRecords.reportFeatures(service, in, report);
       service(service);
     }
     if (check != null) {
@@ -403,6 +408,7 @@ public final class ConsulImport {
   }
 
   private void configEntry(ConfigEntry entry) throws IOException {
+    ConfigRecords.reportFeature(entry, report);
     try {
       ConfigEntry normalized = ConfigRecords.normalize(entry);
       if (names.admit("configuration entries", normalized)) {

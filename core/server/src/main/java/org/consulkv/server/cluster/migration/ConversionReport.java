@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.base.release.ConsulFeature;
 
 /// Lists the included and the omitted parts of a conversion from or to Consul's format, with
 /// reasons. It contains no secrets.
@@ -19,6 +20,17 @@ public final class ConversionReport {
   private final Map<String, Long> omitted = new LinkedHashMap<>();
   private final Set<String> lostProtections = new LinkedHashSet<>();
   private final List<String> keptTables = new ArrayList<>();
+
+  private final Set<ConsulFeature.Use> features = new LinkedHashSet<>();
+
+  void use(ConsulFeature feature, String node, String name) {
+    features.add(new ConsulFeature.Use(feature, node, name));
+  }
+
+  /// The objects that may stop working without Consul's servers; at most two for each record.
+  public List<ConsulFeature.Use> features() {
+    return List.copyOf(features);
+  }
 
   void keep(String table) {
     keptTables.add(table);

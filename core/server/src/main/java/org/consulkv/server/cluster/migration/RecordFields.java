@@ -204,17 +204,20 @@ final class RecordFields {
     return child;
   }
 
-  /// Whether it belongs to a namespace or partition other than the default one, or to a peer.
-  boolean isOutOfScope() {
+  /// The peer, or the namespace or partition other than the default one, to which it belongs.
+  Optional<String> otherScope() {
     for (String scope : SCOPES) {
       if (values.get(scope) instanceof Bytes name
           && !name.isEmpty()
           && !name.equals(DEFAULT_SCOPE)) {
-        return true;
+        return Optional.of(scope + " " + name.toUtf8());
       }
     }
-    return (values.get("Service") instanceof MsgMap service && of(service).isOutOfScope())
-        || (values.get("Check") instanceof MsgMap check && of(check).isOutOfScope());
+    return otherScopeOf("Service").or(() -> otherScopeOf("Check"));
+  }
+
+  private Optional<String> otherScopeOf(String part) {
+    return values.get(part) instanceof MsgMap map ? of(map).otherScope() : Optional.empty();
   }
 
   /// Reports the path of each field that is set and was not read.
