@@ -34,7 +34,7 @@ class NewerRequestFieldsTest {
               + "|Definition\\.(H2PingUseTLS|TCPUseTLS|UDP|OSService|SessionName))"
               + "|Health.ServiceNodes.HealthFilterType");
 
-  /// These concern proxies, which have tests of their own.
+  /// `NewerSidecarsTest` shows the effect of these.
   private static final Pattern OF_PROXIES = Pattern.compile(".*\\.(Proxy\\..*|MergeCentralConfig)");
 
   @Test
@@ -76,12 +76,10 @@ class NewerRequestFieldsTest {
     for (var field : agent.types.withSingleFields(method + ".request").entrySet()) {
       String path = method + field.getKey();
       // MinQueryIndex would block.
-      if (!path.endsWith(".MinQueryIndex")
-          && !OF_PROXIES.matcher(path).matches()
-          && sent.add(path)) {
+      if (!path.endsWith(".MinQueryIndex") && sent.add(path)) {
         String error = agent.error(method, field.getValue().toString());
         assertThat(error).as(path).doesNotContain("unknown field");
-        if (agent.minor > 10) {
+        if (agent.minor > 10 && !OF_PROXIES.matcher(path).matches()) {
           verify(path, error);
         }
       }
