@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -424,6 +425,18 @@ class NewerAccessControlTest {
                 .at("/ServiceTopology/MetricsProtocol")
                 .asText())
         .isEqualTo("http");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ExportedServicesForPeer, cluster peering",
+    "AssignManualServiceVIPs, virtual addresses"
+  })
+  void namesTheExcludedFeatureThatACallNeeds(String method, String feature) {
+    assertThat(
+            new ConsulCaller(server).call("Internal." + method, new MsgWriter().map(0).toBytes()))
+        .asString()
+        .contains("does not support " + feature);
   }
 
   @Test

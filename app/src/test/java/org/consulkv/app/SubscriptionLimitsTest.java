@@ -281,6 +281,13 @@ class SubscriptionLimitsTest {
     otherTopic.number(1, 3);
 
     assertThat(client.call("peering.Service/List", WEB).status()).startsWith("UNIMPLEMENTED");
+    assertThat(
+            client
+                .call(
+                    "hashicorp.consul.internal.operator.OperatorService/TransferLeader",
+                    new byte[0])
+                .status())
+        .matches("UNIMPL.* send the request to a server");
     assertThat(client.subscribe(otherTopic.toByteArray()).status()).matches("UNIMPL.* topic 3");
     assertThat(client.subscribe(new byte[] {0x12, 9}).status()).matches("INVALID_ARG.* malformed");
     assertThat(client.subscribe(request("", "").toByteArray()).status()).endsWith("no service");

@@ -84,6 +84,11 @@ public final class ConsulMethods {
       methods.refuse(name, "consul-kv does not work together with servers of HashiCorp Consul");
     }
     methods.refuse(
+        "Internal.ExportedServicesForPeer", "consul-kv does not support cluster peering");
+    methods.refuse(
+        "Internal.AssignManualServiceVIPs",
+        "consul-kv does not support virtual addresses: use upstreams with a local port");
+    methods.refuse(
         "AutoConfig.InitialConfiguration",
         "consul-kv does not support auto_config: use auto_encrypt");
   }

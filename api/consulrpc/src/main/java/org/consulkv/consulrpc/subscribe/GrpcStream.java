@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: the connection's event loop, except [#onLoop] and [#caller].
 abstract class GrpcStream extends SimpleChannelInboundHandler<Http2StreamFrame> {
+  private static final String TRANSFER_LEADER =
+      "/hashicorp.consul.internal.operator.OperatorService/TransferLeader";
+
   private static final int MAX_REQUEST_BYTES = 2048;
   private static final long REQUEST_SECONDS = 10;
 
@@ -90,7 +93,11 @@ abstract class GrpcStream extends SimpleChannelInboundHandler<Http2StreamFrame> 
   }
 
   private void begin(Http2Headers head) {
-    if (!serves(head.path()) || !AsciiString.contentEquals(head.method(), "POST")) {
+    if (AsciiString.contentEquals(head.path(), TRANSFER_LEADER)) {
+      finish(
+          GrpcStatus.UNIMPLEMENTED,
+          "cannot transfer leadership through an agent of Consul; send the request to a server");
+    } else if (!serves(head.path()) || !AsciiString.contentEquals(head.method(), "POST")) {
       finish(GrpcStatus.UNIMPLEMENTED, "this server does not offer this method");
     } else if (acquire(caller, 1)) {
       received = Unpooled.buffer(0, MAX_REQUEST_BYTES);
