@@ -59,7 +59,12 @@ class SwitchPauseTest {
       assertThat(output)
           .startsWith("0 ")
           .containsOnlyOnce("Copied the state")
-          .containsSubsequence("Copied the state", "Consul has lost its quorum", "Switched")
+          .containsSubsequence(
+              "Rehearsed the copy",
+              "Stopped old-",
+              "Copied the state",
+              "Consul has lost its quorum",
+              "Switched")
           .containsPattern("Agents that have arrived: 1 of 1, \\S+ after the pause began");
       assertThat(answers).hasSize(7).allMatch(answer -> answer.startsWith("200 "));
     }

@@ -94,6 +94,10 @@ class SwitchTest {
 
   private void refusesWhatIsUnsafe() {
     await(() -> migrate("-dry-run"), "0 .*all checks passed.*");
+    // The rehearsal leaves no data behind: the switch that follows has no -overwrite.
+    assertThat(migrate("-stop-command=false"))
+        .startsWith("1 ")
+        .containsSubsequence("Rehearsed the copy", "The -stop-command failed");
     assertThat(
             ours.getFirst().put("/v1/operator/consul-clients?mode=serving&token=" + NEW_TOKEN, ""))
         .startsWith("409 servers of HashiCorp Consul are alive");

@@ -1,5 +1,7 @@
 package org.consulkv.cli.migrate;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
@@ -13,21 +15,30 @@ final class NewServers {
   static final String PATH = "/v1/operator/consul-clients";
 
   private final String oldToken;
+  private final Client configured;
   private Client api;
 
   NewServers(Client api, String oldToken) {
     this.api = api;
+    configured = api;
     this.oldToken = oldToken;
     selectToken();
   }
 
-  /// A restore replaces the tokens of these servers by those of the old ones.
+  /// A restore replaces the tokens of these servers by those in the snapshot.
   void selectToken() {
-    try (Response response = api.get("/v1/acl/policies").send()) {
-      if (response.status() == 403 && !oldToken.isEmpty()) {
-        api = api.withToken(oldToken);
-      }
+    try (Response response = configured.get("/v1/acl/policies").send()) {
+      api =
+          response.status() == 403 && !oldToken.isEmpty()
+              ? configured.withToken(oldToken)
+              : configured;
     }
+  }
+
+  /// Replaces the state of these servers.
+  void restore(FileChannel snapshot, boolean force) throws IOException {
+    Requests.upload(api.put("/v1/snapshot").param("force", String.valueOf(force)), snapshot);
+    selectToken();
   }
 
   Client api() {

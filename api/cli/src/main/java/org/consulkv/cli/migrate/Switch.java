@@ -143,8 +143,7 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
             + " still standby, confirm that with PUT "
             + NewServers.PATH
             + "?mode=standby. Then start all servers of Consul again. They have all data.");
-    // Rehearses the last step: a server that cannot adopt a mode ends the command before the pause.
-    ours.setMode("standby", limit);
+    rehearse(old, force);
     try (FileChannel file = TemporaryFile.open()) {
       old.stopFollowers(stop.andThen(_ -> ours.announceStopped()));
       // No agent uses our servers yet, so the copy need not wait for the proof that it is final.
@@ -164,10 +163,24 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
     terminal.print("Switched: pause=" + Requests.since(old.pausedNanos()));
   }
 
+  /// Runs the steps of our servers once while Consul still serves. If one fails, there is no pause,
+  /// and otherwise the pause is shorter, because the JVM has compiled their code.
+  private void rehearse(OldCluster old, boolean force) throws IOException {
+    try (FileChannel own = TemporaryFile.open();
+        FileChannel theirs = TemporaryFile.open()) {
+      String _ = Requests.download(ours.api().get("/v1/snapshot"), own);
+      String _ = Requests.download(old.leader().api().get("/v1/snapshot"), theirs);
+      ours.restore(theirs, force);
+      // Otherwise the next restore would need memory for two such states.
+      ours.restore(own, false);
+    }
+    ours.setMode("standby", limit);
+    terminal.print("Rehearsed the copy");
+  }
+
   private void copy(OldCluster old, FileChannel file, boolean force) throws IOException {
     old.saveState(file);
-    Requests.upload(ours.api().put("/v1/snapshot").param("force", String.valueOf(force)), file);
-    ours.selectToken();
+    ours.restore(file, force);
     terminal.print("Copied the state: pause=" + Requests.since(old.pausedNanos()));
   }
 
