@@ -24,7 +24,15 @@ import org.jspecify.annotations.Nullable;
 public final class RecordVariants {
   /// Texts with a syntax, by the name of their component.
   private static final Map<String, String> TEXT_FORMATS =
-      Map.of("config", "{\"a\":#}", "expose", "{\"Paths\":[{\"ListenerPort\":#}]}", "ttl", "#0s");
+      Map.of(
+          "config",
+          "{\"a\":#}",
+          "arguments",
+          "{\"a\":#}",
+          "expose",
+          "{\"Paths\":[{\"ListenerPort\":#}]}",
+          "ttl",
+          "#0s");
 
   private RecordVariants() {}
 
