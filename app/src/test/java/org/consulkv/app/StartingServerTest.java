@@ -81,7 +81,7 @@ class StartingServerTest {
 
       try (var second = server("second", tls)) {
         second.agent.join("127.0.0.1:" + first.lanPort, false);
-        Await.until(() -> !first.agent.server().orElseThrow().reads().isUnconfirmed());
+        Await.until(() -> !first.agent.server().orElseThrow().replica().isUnconfirmed());
         callWithoutCertificate(first);
         assertThat(List.copyOf(logged.list))
             .extracting(ILoggingEvent::getMessage)

@@ -17,7 +17,7 @@ public final class ConsulRpcServer {
     var subscriptions = new Subscriptions(agent, methods.subscriptionRead(), methods.peeringRead());
     var protocol =
         new ConsulProtocol(
-            agent.server().orElseThrow().reads()::isUnconfirmed,
+            agent.server().orElseThrow().replica()::isUnconfirmed,
             methods.forAgents(),
             methods.snapshots(),
             subscriptions::serve);

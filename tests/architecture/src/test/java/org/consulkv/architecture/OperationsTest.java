@@ -55,6 +55,9 @@ class OperationsTest {
           entry(
               "node.acl.ReplicationRpc", "connects a secondary datacenter's server to the primary"),
           entry("node.StateGauges", "counts the rows of the state for metrics"),
+          entry(
+              "node.takeover.ConsulAgentMonitor",
+              "reports the unsupported proxies of Consul's agents"),
           entry("node.ServerHealthGauges", "reports the state of components as metrics"),
           entry(
               "node.diagnostics.DiagnosticsCollector",

@@ -187,7 +187,7 @@ final class AclMethods {
     Server server = call.methods.server;
     CompletableFuture<Void> refreshed =
         server.tokens().refresh(own.secret()).orElse(CompletableFuture.completedFuture(null));
-    return call.follow(refreshed.handle((_, _) -> server.reads().isUnconfirmed()))
+    return call.follow(refreshed.handle((_, _) -> server.replica().isUnconfirmed()))
         .thenCompose(unconfirmed -> {
           if (unconfirmed) {
             throw call.methods.unconfirmed();

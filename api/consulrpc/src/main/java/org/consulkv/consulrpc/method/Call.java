@@ -190,7 +190,7 @@ final class Call extends CallRequest implements Admission {
       error = new RpcException(Reason.UNREACHABLE, "this server is stopping or not healthy", error);
     } else if (AsyncErrors.cause(failure) instanceof ApiException
         && kind == ErrorKind.FORBIDDEN
-        && methods.server.reads().isUnconfirmed()) {
+        && methods.server.replica().isUnconfirmed()) {
       // An agent caches a denial, and ends the configuration of a proxy for it.
       error = methods.unconfirmed();
     }

@@ -13,6 +13,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.release.ConsulFeature;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.server.mesh.configentry.ConfigStructs;
 import org.consulkv.server.mesh.intention.Intention;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -141,7 +142,7 @@ final class ConfigRecords {
     Fields data = entry.data();
     boolean isCopy =
         entry.kind().equals(ConfigEntry.PROXY_DEFAULTS)
-            && data.text("Protocol").equalsIgnoreCase(data.object("Config").text("protocol"));
+            && Ascii.same(data.text("Protocol"), data.object("Config").text("protocol"));
     return isCopy ? data.with("Protocol", new Text("")) : data;
   }
 

@@ -109,8 +109,7 @@ public final class ReadBarrier implements ReplicaStatus {
         .thenRun(() -> hasCaughtUp = true);
   }
 
-  /// Whether no leader has confirmed the state since this server started. It may then be empty or
-  /// much older than before the start, so that a missing token or certificate proves nothing.
+  @Override
   public boolean isUnconfirmed() {
     return !hasCaughtUp && !wasCurrent && !log.leads();
   }

@@ -15,6 +15,10 @@ public interface ReplicaStatus {
   /// Whether the state is neither empty nor wrong because of damage.
   boolean hasValidState();
 
+  /// Whether no leader has confirmed the state since this server started. It may then be empty or
+  /// much older than before the start, so that a missing token or certificate proves nothing.
+  boolean isUnconfirmed();
+
   /// Whether even stale reads belong on another server.
   boolean needsOtherServer();
 
