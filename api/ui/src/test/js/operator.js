@@ -124,6 +124,14 @@ export function operatorTests() {
     });
   });
 
+  browserTest("warns of old servers and unsupported agents of Consul", async (page, test) => {
+    const Unsupported = [{ Node: "edge-1", Reason: "mesh gateways are not supported" }];
+    await answer(page, test, "operator/consul-clients", { Conflicts: ["old-1"], Unsupported });
+    await visit(page, "servers");
+    await see(page, "Servers of Consul run in the pool: old-1.");
+    await see(page, "edge-1 (mesh gateways are not supported)");
+  });
+
   browserTest("lists the datacenters, unreachable ones first", async (page, test) => {
     await visit(page, "servers");
     await see(page, "Failure tolerance");
