@@ -91,6 +91,21 @@ class NewerAccessControlTest {
   }
 
   @Test
+  void deniesALegacyTokenToAnAgentThatWouldIgnoreItsRules() {
+    new ConsulCaller(server)
+        .call(
+            "ACL.Apply",
+            "{'Token':'root','Op':'set','ACL':{'ID':'old','Type':'client','Rules':'operator ="
+                + " \\\"deny\\\"'}}");
+    String own = "{'Token':'old','TokenID':'old','TokenIDType':'secret'}";
+
+    assertThat(agent(12).error("ACL.TokenRead", own)).isEmpty();
+    assertThat(agent(16).error("ACL.TokenRead", own))
+        .startsWith("Permission denied")
+        .contains("Replace the token");
+  }
+
+  @Test
   void returnsTemplatedPoliciesAsTheyWereSent() {
     ImitatedAgent agent = agent(21);
     JsonNode sent = agent.types.read("Token", json("{" + TEMPLATES + "}")).get("TemplatedPolicies");

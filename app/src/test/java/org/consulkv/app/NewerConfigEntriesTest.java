@@ -127,7 +127,24 @@ class NewerConfigEntriesTest {
   }
 
   @Test
+  void changesToThePermissiveModeOnlyWhileTheMeshAllowsIt() {
+    String permissive = "'MutualTLSMode':'permissive'";
+    write("mesh", "", "'AllowEnablingPermissiveMutualTLS':true");
+    assertThat(write("service-defaults", "early", permissive)).startsWith("200");
+    write("mesh", "", "'AllowEnablingPermissiveMutualTLS':false");
+
+    assertThat(write("service-defaults", "early", permissive + ",'Protocol':'http'"))
+        .startsWith("200");
+    assertThat(write("service-defaults", "late", permissive))
+        .contains("AllowEnablingPermissiveMutualTLS");
+    assertThat(write("proxy-defaults", "global", permissive))
+        .contains("AllowEnablingPermissiveMutualTLS");
+    assertThat(get("/v1/config/service-defaults/late")).startsWith("404");
+  }
+
+  @Test
   void filtersTheList() {
+    write("mesh", "", "'AllowEnablingPermissiveMutualTLS':true");
     write("service-defaults", "open", "'MutualTLSMode':'permissive','Meta':{'team':'a'}");
     assertThat(
             secured.agent.consul(

@@ -302,6 +302,7 @@ class NewerSidecarsTest {
   @ValueSource(ints = {16, 21})
   void storesTheSettingsThatTheAgentMergesFromTheDefaults(int minor) {
     ImitatedAgent agent = agent(minor);
+    put("config", "{'Kind':'mesh','AllowEnablingPermissiveMutualTLS':true}");
     entry(
         "proxy-defaults",
         "global",

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
@@ -55,6 +57,10 @@ final class AclMethods {
           "AgentACLDefaultPolicy",
           "AgentACLDownPolicy",
           "ResolvedByAgent");
+
+  /// Agents of this release and later may apply their default policy in place of a token's own
+  /// rules.
+  private static final ConsulRelease NO_LEGACY_RULES = ConsulRelease.line(15);
 
   private AclMethods() {}
 
@@ -132,6 +138,14 @@ final class AclMethods {
                   "SourceDatacenter",
                   call.text("Datacenter").isEmpty() ? call.sent.origin() : call.text("Datacenter"));
       if (answer.tree() instanceof ObjectNode found) {
+        if (isBySecret(call)
+            && !found.path("Rules").asText().isEmpty()
+            && call.isAtLeast(NO_LEGACY_RULES)) {
+          throw new ApiException(
+              ErrorKind.FORBIDDEN,
+              "Permission denied: this agent would ignore the rules of a token from before Consul"
+                  + " 1.4. Replace the token");
+        }
         // The agent ignores the rules of a token from before Consul 1.4 unless it has a type.
         found.put("Type", found.has("Rules") ? "client" : "");
         reply.put("Redacted", found.path("SecretID").asText().equals("<hidden>"));

@@ -66,6 +66,7 @@ public final class ConfigOperations {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
       ConfigEntries.requireMatchingProtocol(context.snapshot(), entry);
+      PermissiveMode.requireAllowed(context.snapshot(), entry);
       return put(context, entry, expectedIndex);
     }
   }
