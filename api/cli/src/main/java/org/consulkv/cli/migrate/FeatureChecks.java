@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.consulkv.base.release.ConsulFeature;
+import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.base.release.ConsulSupport;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
@@ -54,7 +55,10 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
     members.stream()
         .filter(member -> member.number("Status") != LEFT)
         .forEach(member -> byNode.put(member.text("Name").toLowerCase(Locale.ROOT), member));
-    boolean hasDataplane = old.stream().anyMatch(it -> it.minorRelease() >= FIRST_WITH_DATAPLANE);
+    int minor = old.stream().mapToInt(OldServer::minorRelease).max().orElseThrow();
+    boolean hasDataplane = minor >= FIRST_WITH_DATAPLANE;
+    // An agent that is hidden or down may be as new as the servers.
+    String newest = ConsulRelease.line(minor).toString();
     for (ConsulFeature.Use use : uses) {
       ConsulFeature feature = use.feature();
       String name = use.node().isEmpty() ? use.name() : use.name() + " on " + use.node();
@@ -63,7 +67,7 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
         refuse(feature, name);
       } else if (agent == null ? hasDataplane : agent.isTrue("Server")) {
         refuse(ConsulFeature.PROXY, name);
-      } else if (agent != null && !feature.worksOn(agent.text("Version"))) {
+      } else if (!feature.worksOn(agent == null ? newest : agent.text("Version"))) {
         refuse(feature, name);
       }
     }

@@ -77,6 +77,17 @@ class FeatureChecksTest {
   }
 
   @Test
+  void judgesAProxyWhoseAgentIsHiddenByTheReleaseOfTheServers() {
+    List<Use> uses = List.of(new Use(TRANSPARENT_PROXY, "hidden", "a"));
+
+    assertThat(refusals("1.10.12", it -> it.objects(uses, MEMBERS))).isEmpty();
+    assertThat(refusals("1.11.0", it -> it.objects(uses, MEMBERS)))
+        .singleElement()
+        .asString()
+        .contains("virtual addresses");
+  }
+
+  @Test
   void namesOnlyTheFirstObjects() {
     List<Use> uses =
         IntStream.range(10, 99).mapToObj(n -> new Use(MESH_GATEWAY, "old", "g" + n)).toList();
