@@ -44,10 +44,10 @@ class AgentReleaseInPoolTest {
 
       server.agent.join(newer.address().toString(), false);
       Await.until(() -> getsTemplates(server, "127.0.0.21"));
-      assertThat(getsTemplates(server, "10.0.0.1")).isTrue();
+      assertThat(getsTemplates(server, "10.0.0.1")).isFalse();
 
       server.agent.join(older.address().toString(), false);
-      Await.until(() -> !getsTemplates(server, "10.0.0.1"));
+      Await.until(() -> server.get("/v1/agent/members?token=root").contains("1.12.9"));
       assertThat(getsTemplates(server, "127.0.0.12")).isFalse();
       assertThat(getsTemplates(server, "127.0.0.21")).isTrue();
     }

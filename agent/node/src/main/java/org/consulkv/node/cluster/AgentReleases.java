@@ -1,7 +1,8 @@
 package org.consulkv.node.cluster;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import java.net.InetAddress;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,24 +23,20 @@ public final class AgentReleases {
   private final Map<String, Client> clients = new HashMap<>();
 
   /// Null after a change, until the next call needs it.
-  private volatile @Nullable Summary summary;
+  private volatile @Nullable Map<InetAddress, ConsulRelease> summary;
 
-  private record Client(InetAddress address, ConsulRelease release, boolean alive) {}
+  private record Client(InetAddress address, ConsulRelease release) {}
 
-  private record Summary(Map<InetAddress, ConsulRelease> byAddress, ConsulRelease oldest) {}
-
-  /// Returns the oldest release among the agents that are alive at an address. Without one, it is
-  /// the oldest among those that are alive anywhere, and those that were last seen at the address.
+  /// Returns the oldest release among the agents that are alive at an address, or else [#UNKNOWN].
+  /// Other agents prove nothing: an old one can call before gossip has reported its join.
   ///
   /// @param ip any text; one that is no IP address matches no agent
   public ConsulRelease at(String ip) {
-    Summary known = summary;
+    Map<InetAddress, ConsulRelease> known = summary;
     if (known == null) {
       known = summarize();
     }
-    return known.byAddress.isEmpty()
-        ? known.oldest
-        : address(ip).map(known.byAddress::get).orElse(known.oldest);
+    return known.isEmpty() ? UNKNOWN : address(ip).map(known::get).orElse(UNKNOWN);
   }
 
   private static Optional<InetAddress> address(String ip) {
@@ -65,7 +62,9 @@ public final class AgentReleases {
   }
 
   private synchronized void put(Member member) {
-    if (!MemberTags.isClient(member.tags()) || !MemberTags.isForeign(member.tags())) {
+    boolean alive =
+        member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.LEAVING;
+    if (!alive || !MemberTags.isClient(member.tags()) || !MemberTags.isForeign(member.tags())) {
       remove(member);
       return;
     }
@@ -73,8 +72,7 @@ public final class AgentReleases {
         member.name(),
         new Client(
             member.address().toSocketAddress().getAddress(),
-            ConsulRelease.parse(member.tags().getOrDefault("build", "")).orElse(UNKNOWN),
-            member.status() == MemberStatus.ALIVE || member.status() == MemberStatus.LEAVING));
+            ConsulRelease.parse(member.tags().getOrDefault("build", "")).orElse(UNKNOWN)));
     summary = null;
   }
 
@@ -84,23 +82,15 @@ public final class AgentReleases {
     }
   }
 
-  private synchronized Summary summarize() {
-    Summary current = summary;
-    if (current != null) {
-      return current;
+  private synchronized Map<InetAddress, ConsulRelease> summarize() {
+    Map<InetAddress, ConsulRelease> byAddress = summary;
+    if (byAddress == null) {
+      byAddress =
+          clients.values().stream()
+              .collect(toUnmodifiableMap(Client::address, Client::release, AgentReleases::older));
+      summary = byAddress;
     }
-    Map<InetAddress, ConsulRelease> alive = new HashMap<>();
-    Map<InetAddress, ConsulRelease> byAddress = new HashMap<>();
-    for (Client client : clients.values()) {
-      (client.alive ? alive : byAddress)
-          .merge(client.address, client.release, AgentReleases::older);
-    }
-    ConsulRelease oldest = alive.values().stream().min(Comparator.naturalOrder()).orElse(UNKNOWN);
-    byAddress.replaceAll((_, release) -> older(release, oldest));
-    byAddress.putAll(alive);
-    var made = new Summary(byAddress, oldest);
-    summary = made;
-    return made;
+    return byAddress;
   }
 
   private static ConsulRelease older(ConsulRelease one, ConsulRelease other) {

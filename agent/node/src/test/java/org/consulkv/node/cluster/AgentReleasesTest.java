@@ -34,24 +34,25 @@ class AgentReleasesTest {
   }
 
   @Test
-  void takesTheOldestAgentOfThePoolForAnUnknownAddress() {
-    assertThat(releases.at("10.0.0.9")).isEqualTo(AgentReleases.UNKNOWN);
+  void assumesNoNewerFieldAtAnAddressThatGossipHasNotReported() {
     client("a", "10.0.0.1", ALIVE, "1.21.4");
-    Member old = client("b", "10.0.0.2", ALIVE, "1.12.9");
 
-    assertThat(releases.at("10.0.0.9")).hasToString("1.12.9");
-    assertThat(releases.at("")).hasToString("1.12.9");
-
-    releases.onPoolEvent(new PoolEvent.Reaped(old));
-    assertThat(releases.at("10.0.0.9")).hasToString("1.21.4");
+    assertThat(releases.at("10.0.0.9")).isEqualTo(AgentReleases.UNKNOWN);
+    assertThat(releases.at("")).isEqualTo(AgentReleases.UNKNOWN);
   }
 
   @Test
-  void remembersAnOldAgentThatGossipTakesForFailed() {
+  void forgetsAnAgentWhoseAddressAnOlderOneMayHaveTaken() {
     client("a", "10.0.0.1", ALIVE, "1.21.4");
-    client("b", "10.0.0.2", FAILED, "1.10.12");
+    client("b", "10.0.0.2", ALIVE, "1.21.4");
+    Member reaped = client("c", "10.0.0.3", ALIVE, "1.21.4");
+    assertThat(releases.at("10.0.0.2")).hasToString("1.21.4");
 
-    assertThat(releases.at("10.0.0.2")).hasToString("1.10.12");
+    client("b", "10.0.0.2", FAILED, "1.21.4");
+    releases.onPoolEvent(new PoolEvent.Reaped(reaped));
+
+    assertThat(releases.at("10.0.0.2")).isEqualTo(AgentReleases.UNKNOWN);
+    assertThat(releases.at("10.0.0.3")).isEqualTo(AgentReleases.UNKNOWN);
   }
 
   @Test

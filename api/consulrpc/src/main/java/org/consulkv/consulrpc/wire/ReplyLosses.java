@@ -51,8 +51,8 @@ final class ReplyLosses {
           "cannot send the setting "
               + name
               + (inner == null || inner.equals(name) ? "" : " (" + inner + ")")
-              + " to an agent of Consul, and omitting it could widen access; remove it, or ask a"
-              + " server");
+              + " to an agent of Consul, and omitting it could widen access; remove it, ask a"
+              + " server, or use a newer agent that calls from the address that it advertises");
     }
   }
 
