@@ -38,7 +38,13 @@ record ConsulAttack(String name, int protocol, IntFunction<Bytes> part) {
 
   /// @param reader a token that may read everything in the catalog, and all keys
   static List<ConsulAttack> all(String reader) {
-    return Stream.of(calls(reader), reads(reader), frames(), snapshots(), subscriptions(reader))
+    return Stream.of(
+            calls(reader),
+            reads(reader),
+            frames(),
+            snapshots(),
+            subscriptions(reader),
+            sidecars(reader))
         .flatMap(List::stream)
         .toList();
   }
@@ -169,6 +175,30 @@ record ConsulAttack(String name, int protocol, IntFunction<Bytes> part) {
                 i < 4_000
                     ? GrpcWire.headers(i)
                     : GrpcWire.frame(GrpcWire.SETTINGS, 0, 0, windows)));
+  }
+
+  /// The watches of proxies, which have no result, and the summaries of the catalog.
+  private static List<ConsulAttack> sidecars(String reader) {
+    Bytes bundles = GrpcWire.bundlesOf("\u00ff".repeat(1_900));
+    String method = "TrustBundleListByService";
+    ObjectNode request = object("{}").put("Token", reader);
+    return List.of(
+        grpc(
+            "watches of peering",
+            i -> GrpcWire.watchPeering(i, method, Credentials.TOKEN, GrpcWire.bundlesOf("web"))),
+        grpc(
+            "watches of peering without a token",
+            i -> GrpcWire.watchPeering(i, method, "", bundles)),
+        grpc(
+            "cancelled watches of peering",
+            i ->
+                GrpcWire.watchPeering(i, "PeeringList", Credentials.TOKEN, Bytes.EMPTY)
+                    .concat(GrpcWire.cancel(i))),
+        onStreams("watches of peered upstreams", call("Internal.PeeredUpstreams", blocking())),
+        onStreams("summaries of the catalog", call("Internal.CatalogOverview", request)),
+        onStreams(
+            "summaries of the usage",
+            call("Operator.Usage", object("{'Global':true}").put("Token", Credentials.TOKEN))));
   }
 
   private static String spelling(long capitals) {

@@ -47,9 +47,38 @@ public final class GrpcWire {
     return new String(head) + text;
   }
 
+  /// A blocking call with which a proxy watches cluster peering.
+  ///
+  /// @param method of the peering service
+  /// @param message the request
+  public static Bytes watchPeering(int position, String method, String token, Bytes message) {
+    String path = "/hashicorp.consul.internal.peering.PeeringService/" + method;
+    String fields =
+        "\u0083\u0086\u0004"
+            + literal(path)
+            + ("\0" + literal("x-consul-token") + literal(token))
+            + ("\0" + literal("min-query-index") + literal("1"));
+    return frame(HEADERS, END_HEADERS, 2 * position + 1, latin(fields))
+        .concat(body(position, message));
+  }
+
+  /// The request for the trust bundles of a service.
+  public static Bytes bundlesOf(String service) {
+    return latin(field(1, service));
+  }
+
+  /// For a text of at most 126 bytes.
+  private static String literal(String text) {
+    return (char) text.length() + text;
+  }
+
   public static Bytes subscribe(int position, Bytes request) {
+    return headers(position).concat(body(position, request));
+  }
+
+  private static Bytes body(int position, Bytes request) {
     Bytes message = new MsgWriter().number(request.length(), 5).append(request).toBytes();
-    return headers(position).concat(frame(DATA, END_STREAM, 2 * position + 1, message));
+    return frame(DATA, END_STREAM, 2 * position + 1, message);
   }
 
   public static Bytes cancel(int position) {
