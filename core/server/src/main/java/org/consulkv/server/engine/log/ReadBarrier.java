@@ -111,7 +111,7 @@ public final class ReadBarrier implements ReplicaStatus {
 
   @Override
   public boolean isUnconfirmed() {
-    return !hasCaughtUp && !wasCurrent && !log.leads();
+    return !hasCaughtUp && !wasCurrent; // a new leader may not have applied its log yet
   }
 
   private CompletableFuture<Void> attempt(Supplier<RuntimeException> ifBehind) {
