@@ -58,6 +58,13 @@ final class AgentTypes {
     return TABLE.keySet();
   }
 
+  /// Whether a release after 1.10 has added a field of this name to any type.
+  static boolean isLaterField(String name) {
+    return TABLE.values().stream()
+        .flatMap(text -> TOKEN.matcher(text).results())
+        .anyMatch(token -> token.group().startsWith(name + "@"));
+  }
+
   /// Returns a value as the agent holds it after decoding: with all fields of its release, and no
   /// others. Fails if a field has the wrong type.
   JsonNode read(String type, JsonNode value) {

@@ -320,7 +320,7 @@ class RecordedConsulCallsTest {
         problems.add(path + " is nil");
       }
     } else if (expected instanceof MsgMap recorded && actual instanceof MsgMap ours) {
-      if (!(inner instanceof Shape.MapOf) && !ours.names().containsAll(recorded.names())) {
+      if (!(inner instanceof Shape.MapOf) && !hasFieldsOf(path, recorded, ours)) {
         problems.add(path + " has " + ours.names() + " instead of " + recorded.names());
       }
       for (String name : recorded.names()) {
@@ -375,5 +375,14 @@ class RecordedConsulCallsTest {
       case MsgMap map -> map.names().isEmpty();
       case null, default -> true;
     };
+  }
+
+  /// [AgentTypes] does not describe configuration entries.
+  private static boolean hasFieldsOf(String path, MsgMap recorded, MsgMap ours) {
+    return ours.names().containsAll(recorded.names())
+        && (path.startsWith("ConfigEntry.Get")
+            || ours.names().stream()
+                .allMatch(
+                    name -> recorded.names().contains(name) || AgentTypes.isLaterField(name)));
   }
 }
