@@ -4,23 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
-import java.util.UUID;
 import org.consulkv.gossip.net.GossipPool;
-import org.consulkv.gossip.net.PoolConfig;
-import org.consulkv.gossip.serf.Keyring;
-import org.consulkv.gossip.serf.SerfConfig;
-import org.consulkv.gossip.swim.ProtocolVersions;
-import org.consulkv.gossip.swim.SwimConfig;
-import org.consulkv.ports.SystemClock;
-import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.testkit.machine.Await;
-import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,8 +25,8 @@ class AgentReleaseInPoolTest {
   @Test
   void sendsNewerFieldsOnlyToTheAddressesOfNewerAgents(@TempDir Path folder) throws IOException {
     try (var server = server(folder);
-        GossipPool newer = member("127.0.0.21", "1.21.4:59b8b905");
-        GossipPool older = member("127.0.0.12", "1.12.9:b5a3a8a1")) {
+        GossipPool newer = ImitatedPool.member("127.0.0.21", "1.21.4:59b8b905");
+        GossipPool older = ImitatedPool.member("127.0.0.12", "1.12.9:b5a3a8a1")) {
       assertThat(getsTemplates(server, "127.0.0.21")).isFalse();
 
       server.agent.join(newer.address().toString(), false);
@@ -96,35 +83,5 @@ class AgentReleaseInPoolTest {
             .path("Token");
     assertThat(token.has("AccessorID")).isTrue();
     return token.has("TemplatedPolicies");
-  }
-
-  /// A member with the tags of a client agent of Consul.
-  private static GossipPool member(String ip, String build) throws IOException {
-    var config =
-        new PoolConfig(
-            SerfConfig.of(SwimConfig.LAN),
-            "agent-" + ip.replace('.', '-'),
-            new InetSocketAddress(InetAddress.ofLiteral(ip), FreePort.next()),
-            null,
-            Map.of(
-                "role",
-                "node",
-                "dc",
-                "dc1",
-                "segment",
-                "",
-                "build",
-                build,
-                "id",
-                UUID.randomUUID().toString()),
-            ProtocolVersions.OURS,
-            true,
-            PoolConfig.EncryptionMode.FULL,
-            Duration.ofSeconds(30),
-            PoolConfig.MemberAdmission.ALL,
-            null,
-            false);
-    return GossipPool.start(
-        config, Keyring.NONE, new SystemClock(), new SystemRandomSource(), _ -> {});
   }
 }

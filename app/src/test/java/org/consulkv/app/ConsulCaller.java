@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.release.ConsulRelease;
@@ -17,29 +18,50 @@ import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the methods for Consul's client agents on a server, without a connection.
+/// Calls the methods for Consul's client agents on a server. Only [ImitatedPool] uses a connection.
 ///
 /// Threading: thread-safe.
 final class ConsulCaller {
-  private final RpcMethods methods;
+  private final BiFunction<String, Bytes, CompletableFuture<Bytes>> transport;
+  private final List<String> methods;
+
+  /// The error in the header of a reply.
+  static final class ErrorReply extends Exception {
+    private static final long serialVersionUID = 1;
+
+    ErrorReply(String text) {
+      super(text);
+    }
+  }
 
   ConsulCaller(TestAgent server) {
-    methods = new ConsulMethods(server.agent).forAgents();
+    this(new ConsulMethods(server.agent).forAgents());
   }
 
   /// Calls as an agent whose gossip tag has this release, such as `1.16.4`.
   ConsulCaller(TestAgent server, String release) {
-    methods =
+    this(
         new ConsulMethods(server.agent, _ -> ConsulRelease.parse(release).orElseThrow())
-            .forAgents();
+            .forAgents());
+  }
+
+  private ConsulCaller(RpcMethods table) {
+    transport = (method, request) -> table.handler(method).orElseThrow().answer(request);
+    methods = table.names();
+  }
+
+  /// @param transport sends a request to a method; it fails with an [ErrorReply]
+  ConsulCaller(BiFunction<String, Bytes, CompletableFuture<Bytes>> transport) {
+    this.transport = transport;
+    methods = List.of();
   }
 
   List<String> methods() {
-    return methods.names();
+    return methods;
   }
 
   CompletableFuture<Bytes> start(String method, Bytes request) {
-    return methods.handler(method).orElseThrow().answer(request);
+    return transport.apply(method, request);
   }
 
   /// The reply as [MsgReader] decodes it, or the text of the error as a [String].
@@ -47,7 +69,7 @@ final class ConsulCaller {
     try {
       return WireDecoder.values(start(method, request).join(), 1).getFirst();
     } catch (CompletionException e) {
-      return ErrorTexts.of(e);
+      return e.getCause() instanceof ErrorReply reply ? reply.getMessage() : ErrorTexts.of(e);
     }
   }
 

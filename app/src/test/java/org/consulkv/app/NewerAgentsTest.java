@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ProcessTier
 class NewerAgentsTest {
   private TestAgent server;
+  private ImitatedPool pool;
 
   @BeforeAll
   void start() throws IOException {
@@ -36,16 +37,18 @@ class NewerAgentsTest {
             acl { enabled = true, default_policy = "deny", tokens { initial_management = "root", default = "root" } }
             """);
     server.awaitRegistered();
+    pool = new ImitatedPool(server);
     Await.until(() -> server.agent.rpc().gate().isOpen());
   }
 
   @AfterAll
   void stop() throws IOException {
+    pool.close();
     server.close();
   }
 
   private ImitatedAgent root(int minor) {
-    return new ImitatedAgent(server, minor, "root");
+    return pool.agent(minor, "root");
   }
 
   private String create(String path, String body, String field) {
@@ -107,7 +110,7 @@ class NewerAgentsTest {
             "{'NodeIdentities':[{'NodeName':'%s','Datacenter':'dc1'}],'ServiceIdentities':[{'ServiceName':'plain'}]}"
                 .formatted(name),
             "SecretID");
-    var agent = new ImitatedAgent(server, minor, token);
+    var agent = pool.agent(minor, token);
     ImitatedAntiEntropy local = localState(agent, name, "null");
     local.putService("{'ID':'plain','Service':'plain','TaggedAddresses':{}}");
     local.putCheck("{'CheckID':'c','ServiceID':'plain','Type':'ttl','Status':'critical'}");
@@ -256,7 +259,7 @@ class NewerAgentsTest {
         create("policy", "{'Name':'" + name + "','Rules':'operator = \\'read\\''}", "ID");
     create("role", "{'Name':'%s','Policies':[{'Name':'%1$s'}]}".formatted(name), "ID");
     String secret = create("token", "{'Roles':[{'Name':'" + name + "'}]}", "SecretID");
-    var agent = new ImitatedAgent(server, minor, secret);
+    var agent = pool.agent(minor, secret);
 
     JsonNode roleId = resolve(agent, secret).at("/Roles/0/ID");
     JsonNode role = agent.call("ACL.RoleResolve", "{'RoleIDs':[" + roleId + "]}").at("/Roles/0");
@@ -277,7 +280,7 @@ class NewerAgentsTest {
             "token",
             "{'TemplatedPolicies':[{'TemplateName':'builtin/node','TemplateVariables':{'Name':'tpl'}}]}",
             "SecretID");
-    var agent = new ImitatedAgent(server, 21, secret);
+    var agent = pool.agent(21, secret);
     ImitatedAntiEntropy local = localState(agent, "tpl", "null");
 
     JsonNode templated = resolve(agent, secret).at("/TemplatedPolicies/0");

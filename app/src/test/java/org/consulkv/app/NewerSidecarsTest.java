@@ -18,6 +18,7 @@ import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.server.Server;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.codec.MessageWriter;
+import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +38,7 @@ class NewerSidecarsTest {
   static final String BUNDLES = PEERING + "TrustBundleListByService";
 
   private TestAgent server;
+  private ImitatedPool pool;
   private Server state;
 
   @BeforeEach
@@ -48,6 +50,8 @@ class NewerSidecarsTest {
             acl { enabled = true, default_policy = "deny", tokens { initial_management = "root", default = "root" } }
             """);
     server.awaitRegistered();
+    Await.until(() -> server.agent.rpc().gate().isOpen());
+    pool = new ImitatedPool(server);
     state = server.agent.server().orElseThrow();
     put("acl/token", "{'SecretID':'" + WEB + "','ServiceIdentities':[{'ServiceName':'web'}]}");
     put("catalog/register", "{'Node':'n','Address':'10.0.0.1'}");
@@ -55,6 +59,7 @@ class NewerSidecarsTest {
 
   @AfterEach
   void stop() throws IOException {
+    pool.close();
     server.close();
   }
 
@@ -67,7 +72,7 @@ class NewerSidecarsTest {
   }
 
   private ImitatedAgent agent(int minor) {
-    return new ImitatedAgent(new ConsulCaller(server, "1." + minor + ".4"), minor, WEB);
+    return pool.agent(minor, WEB);
   }
 
   /// The values of a reply that is a byte string.
@@ -264,7 +269,7 @@ class NewerSidecarsTest {
   void choosesTheFormOfAChainByTheKeysOfTheRequest() {
     entry("service-defaults", "db", "'Meta':{'a':'b'},'TransparentProxy':{'DialedDirectly':true}");
     entry("service-resolver", "slow", "'RequestTimeout':'3s'");
-    var unknown = new ImitatedAgent(server, 16, WEB); // not in gossip
+    var unknown = new ImitatedAgent(new ConsulCaller(server), 16, WEB); // not in gossip
 
     JsonNode chain = unknown.call("DiscoveryChain.Get", "{'Name':'db'}").path("Chain");
 
@@ -293,7 +298,7 @@ class NewerSidecarsTest {
         "db",
         "'Splits':[{'Weight':100,'Service':'inner','RequestHeaders':{'Set':{'a':'outer','b':'outer'},'Remove':['x']}}]");
 
-    assertThat(chain(new ImitatedAgent(server, 12, WEB), "db").findValue("RequestHeaders"))
+    assertThat(chain(agent(12), "db").findValue("RequestHeaders"))
         .isEqualTo(json("{'Add':{},'Set':{'a':'inner','b':'outer'},'Remove':['x','y']}"));
     assertThat(agent(10).error("DiscoveryChain.Get", "{'Name':'db'}")).contains("ChangesHeaders");
   }
