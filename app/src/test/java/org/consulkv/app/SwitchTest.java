@@ -137,6 +137,7 @@ class SwitchTest {
   private void raisesAnAlarmForAnOldServer() throws IOException {
     TestAgent server = ours.getFirst();
     assertThat(server.metric("members_conflicting_servers")).isZero();
+    assertThat(migrate("-dry-run")).startsWith("0 ").contains("nothing was checked or changed");
     // Without its log, it has no outdated state with which it could disturb the load.
     String settings = common(OLD_TOKEN) + tls("server") + join(clients.getFirst().gossip);
     try (var _ =

@@ -60,18 +60,19 @@ public final class MigrateSwitch extends ClientCommand {
         Checks both kinds of servers, has those of Consul (-from) stopped one by one,
         copies their state to the new ones (-http-addr), shows these to the agents, and
         changes the gossip key. The token for Consul comes from -from-token-file, or
-        else from CONSUL_FROM_TOKEN.
+        else from CONSUL_FROM_TOKEN. The new servers need consul_clients.enabled, and
+        must have joined Consul's pool. Begin with -dry-run.
 
-        The stop command finds the server in CONSUL_SERVER_NAME and CONSUL_SERVER_ADDR.
-        Without one, you are asked to stop each server. A server must stop without
-        leaving the cluster, and must not be restarted.
+        The stop command finds the server's node name in CONSUL_SERVER_NAME, and its IP
+        address in CONSUL_SERVER_ADDR. Without one, you are asked to stop each server. A
+        server must stop without leaving the cluster, and must not be restarted.
 
-        After the switch, the command only repeats its last steps, and changes the key
-        again unless you add -keep-key. It exits with 1 if an agent has not called the
-        new servers in time.
+        If you run it again after the switch, the command only repeats its last steps,
+        and changes the key again unless you add -keep-key. It exits with 1 if an agent
+        has not called the new servers in time.
         """,
-        "consul migrate switch -from=old1:8500,old2:8500,old3:8500 -dry-run",
-        "consul migrate switch -from=old1:8500,old2:8500,old3:8500 -back");
+        "consul migrate switch -http-addr=new:8500 -from=a:8500,b:8500,c:8500 -dry-run",
+        "consul migrate switch -http-addr=new:8500 -from=a:8500,b:8500,c:8500 -back");
   }
 
   @Override
@@ -119,16 +120,19 @@ public final class MigrateSwitch extends ClientCommand {
     OptionalLong pausedNanos = OptionalLong.empty();
     if (mode.equals("serving")) {
       terminal.print("The new servers already serve Consul's agents");
+      if (dryRun.isOn()) {
+        terminal.print(
+            "Dry run: nothing was checked or changed; \"consul doctor\" checks the agents");
+        return ExitCode.OK;
+      }
     } else {
       OldCluster old =
           steps.check(oldServers(token, terminal), reader, overwrite.isOn(), force.isOn());
-      if (!dryRun.isOn()) {
-        steps.move(old, server -> stop(server, terminal), force.isOn());
-        pausedNanos = OptionalLong.of(old.pausedNanos());
+      if (dryRun.isOn()) {
+        return passed(terminal);
       }
-    }
-    if (dryRun.isOn()) {
-      return passed(terminal);
+      steps.move(old, server -> stop(server, terminal), force.isOn());
+      pausedNanos = OptionalLong.of(old.pausedNanos());
     }
     return steps.finish(!keepKey.isOn(), pausedNanos) ? ExitCode.OK : ExitCode.FAILED;
   }

@@ -139,10 +139,11 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
           terminal.print("Stopped " + server.name());
         };
     terminal.print(
-        "If this command ends before it prints \"Switched\", and the mode of the new servers is"
-            + " still standby, confirm that with PUT "
+        "If this command ends before it prints \"Switched\", read Mode in GET "
             + NewServers.PATH
-            + "?mode=standby. Then start all servers of Consul again. They have all data.");
+            + " of a new server. If it is serving, run the command again. If it is standby, send"
+            + " PUT there with ?mode=standby, and start all servers of Consul, which have all"
+            + " data.");
     rehearse(old, force);
     try (FileChannel file = TemporaryFile.open()) {
       old.stopFollowers(stop.andThen(_ -> ours.announceStopped()));

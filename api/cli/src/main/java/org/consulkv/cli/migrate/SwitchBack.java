@@ -73,8 +73,8 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
       Requests.upload(leader.put("/v1/snapshot"), file);
     }
     terminal.print(
-        "Restored the state in Consul. If this command ends early, finish as the guide says under"
-            + " \"Return to Consul's servers\".");
+        "Restored the state in Consul. If this command ends early, finish as the page \"Migration"
+            + " in detail\" says under \"Return to Consul's servers\".");
     Client consul = token.isEmpty() ? leader : leader.withToken(token);
     for (String key : keys) {
       Requests.changeKey(consul, "POST", key, limit);
