@@ -66,6 +66,11 @@ abstract class GrpcStream extends SimpleChannelInboundHandler<Http2StreamFrame> 
   /// Whether this class has the method.
   abstract boolean serves(@Nullable CharSequence path);
 
+  /// The length of the header values that this object keeps.
+  int keptHeaderBytes() {
+    return 0;
+  }
+
   /// Handles the request. It must call [#admit] or [#finish].
   ///
   /// @throws IOException if the message is malformed
@@ -99,7 +104,7 @@ abstract class GrpcStream extends SimpleChannelInboundHandler<Http2StreamFrame> 
           "cannot transfer leadership through an agent of Consul; send the request to a server");
     } else if (!serves(head.path()) || !AsciiString.contentEquals(head.method(), "POST")) {
       finish(GrpcStatus.UNIMPLEMENTED, "this server does not offer this method");
-    } else if (acquire(caller, 1)) {
+    } else if (acquire(caller, 1 + Math.ceilDiv(keptHeaderBytes(), PERMIT_BYTES))) {
       received = Unpooled.buffer(0, MAX_REQUEST_BYTES);
       Runnable expire = () -> finish(GrpcStatus.DEADLINE_EXCEEDED, "the request did not arrive");
       requestTimer = channel.eventLoop().schedule(expire, REQUEST_SECONDS, TimeUnit.SECONDS);

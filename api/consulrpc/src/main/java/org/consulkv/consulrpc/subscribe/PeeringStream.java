@@ -68,6 +68,11 @@ final class PeeringStream extends GrpcStream {
   }
 
   @Override
+  int keptHeaderBytes() {
+    return token.length() + index.length() + wait.length();
+  }
+
+  @Override
   void onRequest(byte[] message) throws IOException {
     String service = "";
     var in = new MessageReader(message);
