@@ -87,8 +87,19 @@ final class OldCluster {
 
   /// Waits until the leader can commit nothing more, and returns whether the last [#saveState] has
   /// all that it committed. If not, the next one will.
-  boolean awaitFinalState() {
-    Requests.await(limit, "for " + leader.name() + " to lose its quorum", this::hasLostQuorum);
+  ///
+  /// @param requireStopped throws if a follower runs again, which could keep the quorum
+  boolean awaitFinalState(Runnable requireStopped) {
+    Requests.await(
+        limit,
+        "for " + leader.name() + " to lose its quorum",
+        () -> {
+          boolean lost = hasLostQuorum();
+          if (!lost) {
+            requireStopped.run();
+          }
+          return lost;
+        });
     Raft last = leader.raft();
     if (last.lastTerm() != term || votersAtConfirmation > last.quorum()) {
       throw new CommandError(

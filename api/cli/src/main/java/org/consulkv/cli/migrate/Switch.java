@@ -149,7 +149,7 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
       old.stopFollowers(stop.andThen(_ -> ours.announceStopped()));
       // No agent uses our servers yet, so the copy need not wait for the proof that it is final.
       copy(old, file, force);
-      if (!old.awaitFinalState()) {
+      if (!old.awaitFinalState(() -> runningExcept(stopped))) {
         copy(old, file, force);
       }
     }
