@@ -5,7 +5,7 @@
   <!-- No parent, like a user's project: Spring Boot chooses the versions of all libraries. -->
   <groupId>org.consulkv</groupId>
   <artifactId>consul-kv-frameworks</artifactId>
-  <version>1.1.0-SNAPSHOT</version>
+  <version>1.1.0</version>
   <name>consul-kv-frameworks</name>
   <description>Runs the examples of docs/guides/jvm.md</description>
 
