@@ -36,6 +36,12 @@ cons public init(java.lang.String,java.lang.Throwable)
 cons public init(java.lang.Throwable)
 supr java.lang.Throwable
 
+CLSS public abstract interface !annotation java.lang.FunctionalInterface
+ anno 0 java.lang.annotation.Documented()
+ anno 0 java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy value=RUNTIME)
+ anno 0 java.lang.annotation.Target(java.lang.annotation.ElementType[] value=[TYPE])
+intf java.lang.annotation.Annotation
+
 CLSS public java.lang.Object
 cons public init()
 meth protected java.lang.Object clone() throws java.lang.CloneNotSupportedException
@@ -117,6 +123,10 @@ meth public abstract java.lang.annotation.ElementType[] value()
 CLSS public abstract interface java.lang.constant.Constable
 meth public abstract java.util.Optional<? extends java.lang.constant.ConstantDesc> describeConstable()
 
+CLSS public abstract interface java.util.function.Supplier<%0 extends java.lang.Object>
+ anno 0 java.lang.FunctionalInterface()
+meth public abstract {java.util.function.Supplier%0} get()
+
 CLSS public final org.consulkv.client.ConsulClient
 innr public final static Builder
 intf java.lang.AutoCloseable
@@ -126,7 +136,9 @@ meth public org.consulkv.client.Locks locks()
 meth public org.consulkv.client.ServiceIdentity identity(java.lang.String)
 meth public org.consulkv.client.Services services()
 meth public static org.consulkv.client.ConsulClient of(java.net.URI)
+meth public static org.consulkv.client.ConsulClient of(java.util.List<java.net.URI>)
 meth public static org.consulkv.client.ConsulClient$Builder builder(java.net.URI)
+meth public static org.consulkv.client.ConsulClient$Builder builder(java.util.List<java.net.URI>)
 meth public static org.consulkv.client.ConsulClient$Builder builderFromEnvironment()
 meth public void close()
 supr java.lang.Object
@@ -141,7 +153,7 @@ meth public org.consulkv.client.ConsulClient$Builder onError(java.util.function.
 meth public org.consulkv.client.ConsulClient$Builder timeout(java.time.Duration)
 meth public org.consulkv.client.ConsulClient$Builder token(java.lang.String)
 supr java.lang.Object
-hfds address,datacenter,http,onError,timeout,token
+hfds addresses,datacenter,http,onError,timeout,token
 
 CLSS public final org.consulkv.client.ConsulException
 innr public final static !enum Kind
@@ -177,6 +189,8 @@ hfds RETRY_DELAY,ended,fence,key,monitor,session
 
 CLSS public final org.consulkv.client.Kv
 meth public !varargs org.consulkv.client.TxnResult transaction(org.consulkv.client.KvOperation[])
+meth public <%0 extends java.lang.Record> org.consulkv.client.KvView<{%%0}> view(java.lang.String,java.lang.Class<{%%0}>)
+meth public <%0 extends java.lang.Record> org.consulkv.client.KvView<{%%0}> view(java.lang.String,java.lang.Class<{%%0}>,java.util.function.Consumer<? super {%%0}>)
 meth public boolean bind(java.lang.String,org.consulkv.client.KvBinding)
 meth public boolean compareAndSet(java.lang.String,long,java.lang.String)
 meth public boolean heartbeat(java.lang.String)
@@ -205,19 +219,22 @@ supr java.lang.Object
 hfds background,transport
 
 CLSS public final org.consulkv.client.KvBinding
+fld public final static java.lang.String VALUE = "{value}"
 fld public final static org.consulkv.client.KvBinding NONE
 meth public org.consulkv.client.KvBinding andCheck(java.lang.String)
 meth public org.consulkv.client.KvBinding andCheck(java.lang.String,java.lang.String)
 meth public org.consulkv.client.KvBinding deleteAfter(java.time.Duration)
+meth public org.consulkv.client.KvBinding probeFromServers()
 meth public org.consulkv.client.KvBinding withField(java.lang.String,java.lang.Object)
 meth public static org.consulkv.client.KvBinding check(java.lang.String)
 meth public static org.consulkv.client.KvBinding check(java.lang.String,java.lang.String)
 meth public static org.consulkv.client.KvBinding grpc(java.lang.String,java.time.Duration)
+meth public static org.consulkv.client.KvBinding http(java.lang.String,java.time.Duration)
 meth public static org.consulkv.client.KvBinding http(java.net.URI,java.time.Duration)
 meth public static org.consulkv.client.KvBinding tcp(java.lang.String,java.time.Duration)
 meth public static org.consulkv.client.KvBinding ttl(java.time.Duration)
 supr java.lang.Object
-hfds FEATURE,deleteAfter,named,own
+hfds FEATURE,deleteAfter,fromServers,named,own
 
 CLSS public final org.consulkv.client.KvChanges
 cons public init(long,boolean,java.util.List<org.consulkv.client.KvEntry>,java.util.List<java.lang.String>)
@@ -321,7 +338,16 @@ meth public static org.consulkv.client.KvOperation list(java.lang.String)
 meth public static org.consulkv.client.KvOperation put(java.lang.String,byte[])
 meth public static org.consulkv.client.KvOperation put(java.lang.String,java.lang.String)
 supr java.lang.Object
-hfds fields,verb
+hfds dependsOnAgent,fields,verb
+
+CLSS public final org.consulkv.client.KvView<%0 extends java.lang.Record>
+intf java.util.function.Supplier<{org.consulkv.client.KvView%0}>
+intf org.consulkv.client.Subscription
+meth public java.util.Optional<java.lang.String> problem()
+meth public void close()
+meth public {org.consulkv.client.KvView%0} get()
+supr java.lang.Object
+hfds binder,listener,problem,value,watch
 
 CLSS public final org.consulkv.client.LoadBalancer
 intf java.lang.AutoCloseable
@@ -360,6 +386,30 @@ meth public org.consulkv.client.Subscription watchPrefix(java.lang.String,java.u
 supr java.lang.Object
 hfds ADDRESS,MAX_PORT,background,transport
 
+CLSS public final org.consulkv.client.ServiceChanges
+cons public init(long,boolean,java.util.Map<org.consulkv.client.ServiceChanges$Id,org.consulkv.client.ServiceInstance>,java.util.Set<org.consulkv.client.ServiceChanges$Id>)
+innr public final static Id
+meth public boolean reset()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.util.Map<org.consulkv.client.ServiceChanges$Id,org.consulkv.client.ServiceInstance> written()
+meth public java.util.Set<org.consulkv.client.ServiceChanges$Id> deleted()
+meth public long index()
+supr java.lang.Record
+hfds deleted,index,reset,written
+
+CLSS public final static org.consulkv.client.ServiceChanges$Id
+ outer org.consulkv.client.ServiceChanges
+cons public init(java.lang.String,java.lang.String)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.lang.String node()
+meth public java.lang.String serviceId()
+supr java.lang.Record
+hfds node,serviceId
+
 CLSS public final org.consulkv.client.ServiceIdentity
 intf java.lang.AutoCloseable
 meth public java.security.cert.X509Certificate certificate()
@@ -396,6 +446,7 @@ hfds host,id,meta,name,port,ports,region,tags,zone
 CLSS public final org.consulkv.client.Services
 meth public !varargs java.util.List<org.consulkv.client.ServiceInstance> healthy(java.lang.String,java.lang.String[])
 meth public !varargs org.consulkv.client.LoadBalancer balancer(java.lang.String,java.lang.String[])
+meth public !varargs org.consulkv.client.Subscription stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.ServiceChanges>,java.lang.String[])
 meth public !varargs org.consulkv.client.Subscription watch(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.ServiceInstance>>,java.lang.String[])
 meth public org.consulkv.client.Subscription register(org.consulkv.client.ServiceInstance)
 meth public org.consulkv.client.Subscription register(org.consulkv.client.ServiceInstance,java.time.Duration,java.util.function.BooleanSupplier)
