@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -135,9 +136,10 @@ class PublicApiTest {
   private static void assertComplete(String signatures, String packageName) {
     for (JavaClass type : ArchitectureTest.CLASSES.getPackage(packageName).getClasses()) {
       if (isApi(type) && !type.isArray()) {
-        assertThat(signatures).contains(" " + type.getName() + "\n");
-        String section = signatures.substring(signatures.indexOf(" " + type.getName() + "\n"));
-        String members = section.split("\nCLSS ", 2)[0];
+        // Type parameters may follow the name.
+        String declaration = "\nCLSS [^\n<]* " + Pattern.quote(type.getName()) + "[<\n]";
+        assertThat(signatures).containsPattern(declaration);
+        String members = signatures.split(declaration, 2)[1].split("\nCLSS ", 2)[0];
         type.getMethods().stream()
             .filter(PublicApiTest::isVisible)
             .forEach(method -> assertThat(members).contains(" " + method.getName() + "("));
