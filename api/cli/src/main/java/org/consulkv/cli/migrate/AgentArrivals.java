@@ -37,7 +37,7 @@ final class AgentArrivals {
     if (all && arrived > 0 && pausedNanos.isPresent()) {
       terminal.print(
           "Clients saw the pause until their agent arrived, plus their own delay before a retry."
-              + " An idle agent arrives late, although nobody waits for it.");
+              + " An idle agent arrives late, which delays no client.");
     }
     awaited.stream()
         .limit(NAMED_AGENTS)

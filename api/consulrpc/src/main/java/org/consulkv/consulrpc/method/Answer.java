@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of an operation, as the material of a reply.
 ///
-/// @param filtered whether the caller is told that its permissions have removed something
+/// @param filtered whether the reply reports that the caller's permissions have removed something
 record Answer(long index, ReplicaStatus.Contact contact, JsonBody body, boolean filtered) {
   static final ReplicaStatus.Contact CURRENT = new ReplicaStatus.Contact(true, Duration.ZERO);
 

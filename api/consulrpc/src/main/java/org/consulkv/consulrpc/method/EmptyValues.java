@@ -13,9 +13,9 @@ import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 
-/// Remembers the values that Consul's agents registered as empty and that the state does not tell
-/// from nil: localities, and the arguments of a check. An agent that reads back nil registers again
-/// at every synchronization.
+/// Remembers the values that Consul's agents registered as empty and that the state stores as nil:
+/// localities, and the arguments of a check. An agent that reads back nil registers again at every
+/// synchronization.
 ///
 /// This is a cache. If an entry is missing or outdated, the agent repeats its registration once,
 /// which corrects the entry and changes nothing in the catalog.
