@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.definition.ServiceDefinition;
+import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
@@ -85,6 +86,25 @@ class MeshDefinitionTest {
                             "0600",
                             "remote",
                             "")))));
+  }
+
+  @Test
+  void readsTheSettingsForEnvoy() {
+    String file =
+        ALL_FIELDS.replace(
+            "local_service_port = 80",
+            """
+            mutual_tls_mode = "strict"
+            access_logs { enabled = true type = "file" path = "/log" json_format = "{}" }
+            envoy_extensions { name = "builtin/lua" required = true arguments { n = 1 } }
+            """);
+
+    assertThat(service(file).service().mesh().proxy().envoy())
+        .isEqualTo(
+            new EnvoySettings(
+                "strict",
+                new EnvoySettings.AccessLogs(true, false, "file", "/log", "{}", ""),
+                List.of(new EnvoySettings.Extension("builtin/lua", true, "{\"n\":1}", "", ""))));
   }
 
   @ParameterizedTest
