@@ -55,8 +55,6 @@ final class Diagnosis {
   /// are left out.
   private final Set<String> down = new HashSet<>();
 
-  private final Set<String> sick = new HashSet<>();
-
   Diagnosis(Facts facts, Report report) {
     this.facts = facts;
     this.report = report;
@@ -72,8 +70,8 @@ final class Diagnosis {
   }
 
   void run() {
-    sick.addAll(Sickness.ofServers(agents, report));
-    down.addAll(sick);
+    Map<String, Problem> sick = Sickness.ofServers(agents, report);
+    down.addAll(sick.keySet());
     var network = new Reachability(agents, report);
     down.addAll(network.run());
     facts.agent().ifPresentOrElse(this::pool, this::publicFaults);
@@ -89,8 +87,11 @@ final class Diagnosis {
       report.examined(node);
 
       replica(node, agent.object("Replica"));
-      if (!sick.contains(node)) {
+      // A repair says nothing about the disk, and never ends on one that fails.
+      if (!sick.containsKey(node) || sick.get(node) == Problem.SERVER_REPAIRING) {
         disk(node, agent.object("Disk"), agent.isTrue("Server"));
+      }
+      if (!sick.containsKey(node)) {
         repair(agent);
       }
       protection(node, agent.object("Protection"));

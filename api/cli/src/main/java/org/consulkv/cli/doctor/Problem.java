@@ -105,11 +105,6 @@ enum Problem {
       If this lasts, save the output of "consul debug" on that server for a bug report, and \
       restart it.\
       """),
-  SERVER_REPAIRING(
-      "A server is repairing damaged data",
-      """
-      Keep the other servers running until it has finished, and check its disk.\
-      """),
   SERVER_UNHEALTHY(
       "A server does not keep up with the leader",
       """
@@ -148,6 +143,11 @@ enum Problem {
       """
       Every write waits for the disks of a majority. Move the data directory to an SSD, or move \
       other programs off that disk.\
+      """),
+  SERVER_REPAIRING(
+      "A server is repairing damaged data",
+      """
+      Keep the other servers running until it has finished, and check its disk.\
       """),
   DAMAGE_REPAIRED(
       "A server has recently repaired damaged data",

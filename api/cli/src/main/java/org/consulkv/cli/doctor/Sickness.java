@@ -2,7 +2,6 @@ package org.consulkv.cli.doctor;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.consulkv.cli.json.JsonObject;
 
@@ -10,9 +9,9 @@ import org.consulkv.cli.json.JsonObject;
 final class Sickness {
   private Sickness() {}
 
-  /// Reports each sick server once, and returns their names. Every server knows the conditions of
-  /// the others, so the sick one need not answer.
-  static Set<String> ofServers(List<JsonObject> agents, Report report) {
+  /// Reports each sick server once, and returns the problems by node name. Every server knows the
+  /// conditions of the others, so the sick one need not answer.
+  static Map<String, Problem> ofServers(List<JsonObject> agents, Report report) {
     Map<String, JsonObject> sick = new TreeMap<>();
     for (JsonObject agent : agents) {
       for (JsonObject condition : agent.objects("Conditions")) {
@@ -22,19 +21,19 @@ final class Sickness {
         }
       }
     }
+    Map<String, Problem> problems = new TreeMap<>();
     sick.forEach((node, condition) -> {
       String cause = condition.text("Cause");
       String detail = condition.text("Detail");
       String evidence = node + ": " + cause + (detail.isEmpty() ? "" : " (" + detail + ")");
       List<String> awaited = condition.list("Awaited").stream().map(JsonObject::textOf).toList();
-      if (awaited.isEmpty()) {
-        report.cause(problem(cause), evidence);
-      } else {
-        report.cause(
-            Problem.AWAITS_VOTERS, evidence + "; it waits for " + String.join(", ", awaited));
-      }
+      Problem problem = awaited.isEmpty() ? problem(cause) : Problem.AWAITS_VOTERS;
+      problems.put(node, problem);
+      report.cause(
+          problem,
+          awaited.isEmpty() ? evidence : evidence + "; it waits for " + String.join(", ", awaited));
     });
-    return sick.keySet();
+    return problems;
   }
 
   /// @param fault the cause of a server's condition, or a word of `/v1/internal/faults`

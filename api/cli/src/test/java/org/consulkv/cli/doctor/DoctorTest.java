@@ -395,6 +395,15 @@ class DoctorTest {
   }
 
   @Test
+  void namesAFailingDiskBeforeTheRepairThatItPrevents() {
+    sick("rewriting-files");
+    server(2).object("Disk").put("Error", "Input/output error");
+
+    assertThat(run()).isEqualTo(2);
+    assertThat(out).containsSubsequence("[disk-failing]", "[server-repairing]");
+  }
+
+  @Test
   void asksForABetterTokenOnlyIfTheAgentCanCheckIt() {
     leader = "";
     refused.putAll(Map.of("agent/vitals", 403, "operator/vitals", 403));
