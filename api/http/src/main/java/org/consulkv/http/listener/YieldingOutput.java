@@ -4,7 +4,9 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// Lets other threads proceed while a long body is written. Its virtual thread is not preempted,
 /// and never blocks if the client reads faster than the body is encoded.
@@ -12,6 +14,9 @@ import java.util.concurrent.locks.LockSupport;
 /// Threading: confined to the writing thread.
 final class YieldingOutput extends FilterOutputStream {
   private static final long SLICE_NANOS = Duration.ofMillis(2).toNanos();
+
+  /// Shared by the process, like the scheduler of virtual threads.
+  private static final Lock PAUSING = new ReentrantLock(true);
 
   private long uncheckedBytes;
   private long sliceStartNanos = System.nanoTime();
@@ -32,7 +37,6 @@ final class YieldingOutput extends FilterOutputStream {
     count(length);
   }
 
-  /// Parks and does not yield: a carrier takes no new thread while those in its own queue yield.
   private void count(int length) {
     uncheckedBytes += length;
     if (uncheckedBytes < HttpLimits.PIECE_BYTES) {
@@ -40,8 +44,20 @@ final class YieldingOutput extends FilterOutputStream {
     }
     uncheckedBytes = 0;
     if (System.nanoTime() - sliceStartNanos >= SLICE_NANOS && Thread.currentThread().isVirtual()) {
-      LockSupport.parkNanos(1);
+      pause();
       sliceStartNanos = System.nanoTime();
+    }
+  }
+
+  /// A carrier stays with one queue of the scheduler until it is empty. Threads that yield keep the
+  /// carrier's own queue filled, and threads that park keep that of the timer filled. So only one
+  /// writer at a time parks, and the others wait outside of these queues.
+  private static void pause() {
+    PAUSING.lock();
+    try {
+      LockSupport.parkNanos(1);
+    } finally {
+      PAUSING.unlock();
     }
   }
 }

@@ -10,11 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("occupies all carriers of virtual threads")
 class YieldingOutputTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /// Threads that only yield stay in the queue of their carrier, which then takes no new thread.
+  /// Each new thread is started by another platform thread, so that they use all queues of the
+  /// scheduler and not only that of the writers.
   @Test
   void writersThatNeverBlockLetNewThreadsStart() {
     var ended = new AtomicBoolean();
@@ -35,8 +38,14 @@ class YieldingOutputTest {
 
     try {
       assertThat(writing).succeedsWithin(TIMEOUT);
-      assertThat(CompletableFuture.supplyAsync(() -> true, Thread::startVirtualThread))
-          .succeedsWithin(TIMEOUT);
+      var chain = writing;
+      for (int i = 0; i < 100; i++) {
+        chain =
+            chain.thenApplyAsync(
+                same -> same,
+                task -> Thread.ofPlatform().start(() -> Thread.startVirtualThread(task)));
+      }
+      assertThat(chain).succeedsWithin(TIMEOUT);
     } finally {
       ended.set(true);
     }
