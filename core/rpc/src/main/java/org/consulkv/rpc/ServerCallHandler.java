@@ -62,9 +62,6 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     }
   }
 
-  /// @param cancelled set even if the answer cannot be cancelled; read by the thread that answers
-  private record OpenCall(CompletableFuture<Bytes> answer, AtomicBoolean cancelled) {}
-
   private final RpcMethods methods;
   private final RpcLimits limits;
   private final CallerRole caller;
@@ -326,19 +323,15 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                 }));
       }
     }
-    var cancelled = new AtomicBoolean();
-    open.put(call, new OpenCall(answer, cancelled));
-    var _ =
-        answer.whenComplete((bytes, failure) -> {
-          if (cancelled.get()) {
-            return;
-          }
-          if (bytes == null) {
-            onEventLoop(context, () -> end(context, call, toRpcException(method, failure)));
-          } else {
-            respond(context, call, bytes);
-          }
-        });
+    var started = new OpenCall(answer);
+    open.put(call, started);
+    started.whenAnswered((bytes, failure) -> {
+      if (bytes == null) {
+        onEventLoop(context, () -> end(context, call, toRpcException(method, failure)));
+      } else {
+        respond(context, call, bytes);
+      }
+    });
   }
 
   private static void onEventLoop(ChannelHandlerContext context, Runnable task) {
@@ -438,8 +431,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
 
   private static void cancel(@Nullable OpenCall call) {
     if (call != null) {
-      call.cancelled().set(true);
-      call.answer().cancel(false);
+      call.cancel();
     }
   }
 

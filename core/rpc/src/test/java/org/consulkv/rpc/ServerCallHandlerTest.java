@@ -7,11 +7,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.CallAllowance;
@@ -109,6 +116,52 @@ class ServerCallHandlerTest {
 
     assertThat(executed).containsExactly("first", "room again");
     connection.finishAndReleaseAll();
+  }
+
+  @Test
+  void keepsNoRefusedResponseWhileItsEventLoopIsBusy() throws InterruptedException {
+    Queue<CompletableFuture<Bytes>> answers = new ConcurrentLinkedQueue<>();
+    var methods = new RpcMethods();
+    methods
+        .openTo(CallerRole.AGENT)
+        .on(
+            "write",
+            _ -> {
+              var answer = new CompletableFuture<Bytes>();
+              answers.add(answer);
+              return answer;
+            });
+    var memory = new CallMemory(new Account(1 << 20));
+    var connection = new LocalChannel();
+    connection
+        .pipeline()
+        .addLast(
+            new ServerCallHandler(
+                methods, RpcLimits.DEFAULT, CallerRole.AGENT, RpcPeer.SELF, memory));
+    var loop = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
+    var busy = new CompletableFuture<Boolean>();
+    var released = new CompletableFuture<Boolean>();
+    try {
+      loop.register(connection).sync();
+      loop.execute(() -> {
+        connection.pipeline().fireChannelRead(new CallMessage.Request(1, "write", Bytes.EMPTY));
+        busy.complete(true);
+        released.join();
+      });
+      busy.join();
+      var response = complete(answers.remove(), 2 << 20);
+      System.gc();
+
+      assertThat(response.refersTo(null)).as("the response was collected").isTrue();
+    } finally {
+      released.complete(true);
+      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+    }
+  }
+
+  private static WeakReference<Bytes> complete(CompletableFuture<Bytes> answer, int length) {
+    answer.complete(Bytes.owning(new byte[length]));
+    return new WeakReference<>(answer.join());
   }
 
   @ParameterizedTest

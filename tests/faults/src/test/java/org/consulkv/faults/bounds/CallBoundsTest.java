@@ -324,10 +324,12 @@ class CallBoundsTest {
     }
   }
 
-  private String call(String method, byte[] request, Duration timeout) throws IOException {
+  private String call(String method, byte[] request, Duration timeout) {
     try (var connection = new CallConnection(port(), method)) {
       connection.send(request);
       return connection.answer(timeout);
+    } catch (IOException e) {
+      throw new AssertionError("a call of " + method + " failed" + server.node().tail(), e);
     }
   }
 
