@@ -80,8 +80,10 @@ final class Result implements QueryEvaluator.Measured {
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
+    // Not every result is measured, and each must count towards the limit of this queue.
+    long heldBytes = Math.max(valueBytes, MemoryBudget.SMALL_BYTES);
     OutputBudget.Charge queued =
-        OutputBudget.PROCESS.charge(caller, 0, new OutputBudget.Shared(this, valueBytes));
+        OutputBudget.PROCESS.charge(caller, 0, new OutputBudget.Shared(this, heldBytes));
     CompletableFuture<JsonBody> written =
         CompletableFuture.supplyAsync(
             () -> JsonBody.write(content, MAX_BYTES).orElseThrow(WireEncoder::tooLong), workers);

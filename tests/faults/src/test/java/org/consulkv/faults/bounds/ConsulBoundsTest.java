@@ -100,6 +100,7 @@ class ConsulBoundsTest {
   private void withstand(ConsulAttack attack) throws IOException, InterruptedException {
     if (!server.isRunning()) {
       server.restart();
+      Await.until(this::answersAnAgent);
     }
     var _ = server.takeComplaint();
     int logged = server.node().log().length();

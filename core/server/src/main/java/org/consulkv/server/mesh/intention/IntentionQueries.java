@@ -21,10 +21,14 @@ public final class IntentionQueries {
           .thenComparing(Intention::source)
           .thenComparing(Intention::destination);
 
+  /// The memory of a result is estimated from its rows. One row may hold thousands of intentions,
+  /// and each becomes an object of its own.
+  private static final int ROWS_PER_INTENTION = 5;
+
   private IntentionQueries() {}
 
   public static List<Intention> all(Snapshot snapshot, WatchSet watches) {
-    return stored(snapshot, watches).sorted(ORDER).toList();
+    return list(snapshot, stored(snapshot, watches));
   }
 
   public static Optional<Intention> byId(Snapshot snapshot, WatchSet watches, String id) {
@@ -42,24 +46,33 @@ public final class IntentionQueries {
 
   /// The intentions that apply to calls from a service.
   public static List<Intention> from(Snapshot snapshot, WatchSet watches, String source) {
-    return all(snapshot, watches).stream().filter(each -> appliesTo(each, source)).toList();
+    return list(snapshot, stored(snapshot, watches).filter(each -> appliesTo(each, source)));
   }
 
   /// The intentions that apply to calls to a service.
   public static List<Intention> to(Snapshot snapshot, WatchSet watches, String destination) {
-    return Stream.of(destination, Intention.WILDCARD)
-        .distinct()
-        .flatMap(name -> stored(snapshot, watches, name))
-        .sorted(ORDER)
-        .toList();
+    return list(snapshot, protecting(snapshot, watches, destination));
   }
 
   /// The intention that decides about a connection; empty if the default policy does.
   public static Optional<Intention> deciding(
       Snapshot snapshot, WatchSet watches, String source, String destination) {
-    return to(snapshot, watches, destination).stream()
+    return protecting(snapshot, watches, destination)
         .filter(each -> appliesTo(each, source))
-        .findFirst();
+        .min(ORDER);
+  }
+
+  private static List<Intention> list(Snapshot snapshot, Stream<Intention> intentions) {
+    List<Intention> sorted = intentions.sorted(ORDER).toList();
+    snapshot.visit((long) ROWS_PER_INTENTION * sorted.size());
+    return sorted;
+  }
+
+  private static Stream<Intention> protecting(
+      Snapshot snapshot, WatchSet watches, String destination) {
+    return Stream.of(destination, Intention.WILDCARD)
+        .distinct()
+        .flatMap(name -> stored(snapshot, watches, name));
   }
 
   private static boolean appliesTo(Intention intention, String source) {
