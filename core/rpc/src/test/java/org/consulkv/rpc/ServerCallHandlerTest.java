@@ -24,6 +24,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,25 +90,13 @@ class ServerCallHandlerTest {
   @Test
   void countsWhatAHandlerReservesUntilItsCallEnds() {
     var first = new CompletableFuture<Bytes>();
-    var methods = new RpcMethods();
-    methods
-        .openTo(CallerRole.AGENT)
-        .on(
-            "write",
-            request -> {
-              CallAllowance.current().reserve(600_000);
-              executed.add(request.toUtf8());
-              return first;
-            });
-    var connection =
-        new EmbeddedChannel(
-            new CallFrameCodec(),
-            new ServerCallHandler(
-                methods,
-                RpcLimits.DEFAULT,
-                CallerRole.AGENT,
-                RpcPeer.SELF,
-                new CallMemory(new Account(1 << 20))));
+    RpcHandler write =
+        request -> {
+          CallAllowance.current().reserve(600_000);
+          executed.add(request.toUtf8());
+          return first;
+        };
+    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(CallerRole.AGENT, write));
 
     connection.writeInbound(call(1, "first").skipBytes(Integer.BYTES));
     connection.writeInbound(call(2, "no room").skipBytes(Integer.BYTES));
@@ -121,23 +110,14 @@ class ServerCallHandlerTest {
   @Test
   void keepsNoRefusedResponseWhileItsEventLoopIsBusy() throws InterruptedException {
     Queue<CompletableFuture<Bytes>> answers = new ConcurrentLinkedQueue<>();
-    var methods = new RpcMethods();
-    methods
-        .openTo(CallerRole.AGENT)
-        .on(
-            "write",
-            _ -> {
-              var answer = new CompletableFuture<Bytes>();
-              answers.add(answer);
-              return answer;
-            });
-    var memory = new CallMemory(new Account(1 << 20));
+    RpcHandler write =
+        _ -> {
+          var answer = new CompletableFuture<Bytes>();
+          answers.add(answer);
+          return answer;
+        };
     var connection = new LocalChannel();
-    connection
-        .pipeline()
-        .addLast(
-            new ServerCallHandler(
-                methods, RpcLimits.DEFAULT, CallerRole.AGENT, RpcPeer.SELF, memory));
+    connection.pipeline().addLast(serving(CallerRole.AGENT, write));
     var loop = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
     var busy = new CompletableFuture<Boolean>();
     var released = new CompletableFuture<Boolean>();
@@ -168,30 +148,26 @@ class ServerCallHandlerTest {
   @CsvSource({"SERVER, true", "AGENT, false"})
   void offersItsEventLoopOnlyToTheCallsOfServers(CallerRole caller, boolean offered) {
     List<Optional<EventLoop>> loops = new ArrayList<>();
-    var methods = new RpcMethods();
-    methods
-        .openTo(CallerRole.AGENT)
-        .on(
-            "write",
-            _ -> {
-              loops.add(RpcServer.loopOfCallingServer());
-              return CompletableFuture.completedFuture(Bytes.EMPTY);
-            });
-    var connection =
-        new EmbeddedChannel(
-            new CallFrameCodec(),
-            new ServerCallHandler(
-                methods,
-                RpcLimits.DEFAULT,
-                caller,
-                RpcPeer.SELF,
-                new CallMemory(new Account(1 << 20))));
+    RpcHandler write =
+        _ -> {
+          loops.add(RpcServer.loopOfCallingServer());
+          return CompletableFuture.completedFuture(Bytes.EMPTY);
+        };
+    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(caller, write));
 
     connection.writeInbound(call(1, "").skipBytes(Integer.BYTES));
 
     assertThat(loops).containsExactly(Optional.of(connection.eventLoop()).filter(_ -> offered));
     assertThat(RpcServer.loopOfCallingServer()).isEmpty();
     connection.finishAndReleaseAll();
+  }
+
+  /// The calls of an agent may use 1 MiB.
+  private static ServerCallHandler serving(CallerRole caller, RpcHandler write) {
+    var methods = new RpcMethods();
+    methods.openTo(CallerRole.AGENT).on("write", write);
+    return new ServerCallHandler(
+        methods, RpcLimits.DEFAULT, caller, RpcPeer.SELF, new CallMemory(new Account(1 << 20)));
   }
 
   private static ByteBuf call(long number, String request) {
