@@ -3,8 +3,10 @@ package org.consulkv.faults.linearizability;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.faults.linearizability.Operation.Clear;
@@ -54,7 +56,19 @@ public final class Linearizability {
   /// @return the first operation, in order of ends, whose outcome no order explains; empty if the
   ///   history is linearizable
   public static Optional<Operation> firstUnexplained(List<Operation> history) {
-    return new Linearizability(List.copyOf(history)).check();
+    return new Linearizability(history.stream().map(Linearizability::effective).toList()).check();
+  }
+
+  /// An unknown removal matters only where it finds its value. Otherwise each would enable all
+  /// others, and the search would try all their orders.
+  private static Operation effective(Operation operation) {
+    Operation.Action action =
+        switch (operation.action()) {
+          case Clear(int expected) when !operation.known() -> new Swap(expected, Operation.ABSENT);
+          case Free(int held) when !operation.known() -> new Swap(held, Operation.ABSENT);
+          case Operation.Action other -> other;
+        };
+    return new Operation(operation.client(), action, operation.startNanos(), operation.endNanos());
   }
 
   private Optional<Operation> check() {
@@ -67,13 +81,33 @@ public final class Linearizability {
       }
       var search = new Search(id);
       possible.forEach(search::from);
-      possible = search.found;
+      possible = withoutRedundant(search.found);
       running.remove((Object) id);
       if (possible.isEmpty()) {
         return Optional.of(history.get(id));
       }
     }
     return Optional.empty();
+  }
+
+  /// Removes each configuration that differs from another only in having used further unknown
+  /// operations: these need not take effect, so the other explains at least as much.
+  private Set<Configuration> withoutRedundant(Set<Configuration> configurations) {
+    Map<Configuration, List<Configuration>> byKnownPart = new LinkedHashMap<>();
+    for (Configuration configuration : configurations) {
+      var known = new HashSet<>(running);
+      known.retainAll(configuration.taken());
+      List<Configuration> alike =
+          byKnownPart.computeIfAbsent(
+              new Configuration(configuration.value(), known), _ -> new ArrayList<>());
+      if (alike.stream().noneMatch(configuration::hasAllOf)) {
+        alike.removeIf(other -> other.hasAllOf(configuration));
+        alike.add(configuration);
+      }
+    }
+    var kept = new LinkedHashSet<Configuration>();
+    byKnownPart.values().forEach(kept::addAll);
+    return kept;
   }
 
   /// Sorts starts before ends of the same time: the operations may then overlap, which only permits
@@ -101,6 +135,10 @@ public final class Linearizability {
   private record Configuration(int value, Set<Integer> taken) {
     boolean has(int id) {
       return taken.contains(id);
+    }
+
+    boolean hasAllOf(Configuration other) {
+      return taken.containsAll(other.taken);
     }
 
     Configuration ended(Integer id) {

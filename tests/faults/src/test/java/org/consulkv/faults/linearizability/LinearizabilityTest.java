@@ -6,7 +6,9 @@ import static org.consulkv.faults.linearizability.Operation.NEVER;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.linearizability.Operation.Action;
+import org.consulkv.faults.linearizability.Operation.Clear;
 import org.consulkv.faults.linearizability.Operation.Free;
 import org.consulkv.faults.linearizability.Operation.Read;
 import org.consulkv.faults.linearizability.Operation.RefusedSwap;
@@ -15,13 +17,16 @@ import org.consulkv.faults.linearizability.Operation.Write;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 
 class LinearizabilityTest {
   @SeededTest(runs = 500)
   void agreesWithTheBruteForceCheck(Gen gen) {
     for (int i = 0; i < 30; i++) {
       int length = 2 + gen.below(2 + gen.size() / 20);
-      List<Operation> history = new RandomHistory(gen, 4).withChangedResult(length, 3);
+      List<Operation> history =
+          new RandomHistory(gen, 2 + gen.below(3)).withChangedResult(length, 3);
 
       assertThat(Linearizability.firstUnexplained(history).isEmpty())
           .as("%s", history)
@@ -109,6 +114,20 @@ class LinearizabilityTest {
                 at(30, 40, new Write(2)),
                 at(50, 60, new Read(1))))
         .containsExactly(new Read(1));
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
+  void doesNotTryEveryOrderAndSubsetOfUnknownOperations() {
+    var history = new ArrayList<Operation>();
+    for (int value = 1; value <= 40; value++) {
+      long start = 100L * value;
+      history.add(at(0, NEVER, new Clear(value)));
+      history.add(at(start, start + 10, new Write(value)));
+      history.add(at(start, start + 20, new RefusedSwap(value)));
+    }
+
+    assertThat(Linearizability.firstUnexplained(history)).isEmpty();
   }
 
   private static List<Action> unexplained(Operation... history) {
