@@ -49,14 +49,9 @@ class GreedyTokenTest {
   /// Twice the time after which the leader ends a session that is not renewed.
   private static final Duration LOAD_TIME = Duration.ofSeconds(40);
 
-  /// The first part of the load, in which both agents load and compile the code of its requests.
-  private static final Duration WARM_UP = Duration.ofSeconds(5);
-
   /// The short form shares its machine, and its agents run without the optimizing compiler.
   private static final long ALLOWED_MILLIS =
       Integer.getInteger("faults.answer_millis", LoadedServer.LONG ? 1000 : 3000);
-
-  private static final long ALLOWED_WARM_UP_MILLIS = Math.max(ALLOWED_MILLIS, 3000);
 
   /// Requests that are costly themselves, and need that time after their wait.
   private static final Set<String> COSTLY_KINDS = Set.of("long query", "costly write", "sync");
@@ -95,21 +90,13 @@ class GreedyTokenTest {
         stallSyncs(agent, greedy);
         flood(greedyAtServer, "a");
         flood(greedyAtAgent, "b");
-        Runnable observer =
-            () -> costlyMillis.accumulateAndGet(longestApplyMillis(server), Math::max);
-        List<Runnable> clients =
+        repeatForLoadTime(
+            () -> costlyMillis.accumulateAndGet(longestApplyMillis(server), Math::max),
             List.of(
                 () -> renew(modestAtServer, first),
                 () -> renew(modestAtAgent, second),
                 () -> behave(modestAtServer, first),
-                () -> behave(modestAtAgent, second));
-        repeatFor(WARM_UP, observer, clients);
-        for (Traffic traffic : List.of(modestAtServer, modestAtAgent)) {
-          System.out.println("modest, warm-up: " + traffic);
-          assertServed(traffic, ALLOWED_WARM_UP_MILLIS, costlyMillis.get());
-          traffic.forgetWaits();
-        }
-        repeatFor(LOAD_TIME.minus(WARM_UP), observer, clients);
+                () -> behave(modestAtAgent, second)));
 
         System.out.println("one costly request: " + costlyMillis + " ms");
         System.out.println(
@@ -120,8 +107,7 @@ class GreedyTokenTest {
         assertThat(server.get("/v1/kv/modest/first").findPath("Session").asText()).isEqualTo(first);
         assertThat(server.get("/v1/kv/modest/second").findPath("Session").asText())
             .isEqualTo(second);
-        List.of(modestAtServer, modestAtAgent)
-            .forEach(it -> assertServed(it, ALLOWED_MILLIS, costlyMillis.get()));
+        List.of(modestAtServer, modestAtAgent).forEach(it -> assertServed(it, costlyMillis.get()));
         List.of(greedyAtServer, greedyAtAgent).forEach(GreedyTokenTest::assertSlowedDown);
       }
     }
@@ -136,7 +122,7 @@ class GreedyTokenTest {
             .withJavaOptions("-Xmx256m"));
   }
 
-  private static void assertServed(Traffic modest, long allowedMillis, long costlyMillis) {
+  private static void assertServed(Traffic modest, long costlyMillis) {
     assertThat(modest.statuses())
         .allSatisfy((kind, statuses) -> assertThat(statuses).as(kind).containsExactly(200));
     assertThat(modest.longestMillis())
@@ -144,7 +130,7 @@ class GreedyTokenTest {
             assertThat(millis)
                 .as(kind)
                 .isLessThanOrEqualTo(
-                    allowedMillis + costlyMillis * (COSTLY_KINDS.contains(kind) ? 2 : 1)));
+                    ALLOWED_MILLIS + costlyMillis * (COSTLY_KINDS.contains(kind) ? 2 : 1)));
   }
 
   private static void assertSlowedDown(Traffic greedy) {
@@ -264,14 +250,14 @@ class GreedyTokenTest {
         .orElse(0);
   }
 
-  private static void repeatFor(Duration time, Runnable observer, List<Runnable> clients) {
+  private static void repeatForLoadTime(Runnable observer, List<Runnable> clients) {
     try (ScheduledExecutorService threads = Executors.newScheduledThreadPool(clients.size() + 1)) {
       var _ = threads.scheduleWithFixedDelay(observer, 0, 4, TimeUnit.SECONDS);
       clients.forEach(client -> {
         var _ = threads.scheduleWithFixedDelay(client, 0, 100, TimeUnit.MILLISECONDS);
       });
       var ended = new CompletableFuture<Boolean>();
-      ended.completeOnTimeout(true, time.toSeconds(), TimeUnit.SECONDS).join();
+      ended.completeOnTimeout(true, LOAD_TIME.toSeconds(), TimeUnit.SECONDS).join();
     }
   }
 

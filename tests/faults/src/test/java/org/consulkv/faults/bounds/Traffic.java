@@ -112,10 +112,6 @@ final class Traffic implements AutoCloseable {
     return new TreeMap<>(longestMillis);
   }
 
-  synchronized void forgetWaits() {
-    longestMillis.clear();
-  }
-
   @Override
   public synchronized String toString() {
     return "statuses " + statuses + ", longest waits in ms " + longestMillis + ", errors " + errors;
