@@ -17,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +25,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.ports.rpc.RpcClient;
@@ -38,7 +35,6 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tls.Identity;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class RpcTlsTest {
-  private static final char[] PASSWORD = "secret".toCharArray();
 
   private static final RpcTls.ServerName DC1 = new RpcTls.ServerName("dc1", "consul");
   private static final RpcTls.ServerName DC2 = new RpcTls.ServerName("dc2", "consul");
@@ -89,15 +84,7 @@ class RpcTlsTest {
   @Test
   void acceptsAnUnderscoreInTheDatacenterAndLogsWhyAnotherNameFails() throws Exception {
     var west = new RpcTls.ServerName("eu_west", "consul");
-    Identity identity = Identity.selfSigned("west", Identity.names(west.toString()));
-    Path file =
-        Files.writeString(
-            directory.resolve("west.pem"), identity.certificatePem() + identity.keyPem());
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(
-        PemStores.keys(file, file).getKeyManagers(),
-        PemStores.trust(file.toString(), "").getTrustManagers(),
-        null);
+    SSLContext context = context(west.toString());
     server.close();
     listen(new RpcTls(context, true, true, null));
     assertThat(echo(new RpcTls(context, true, true, west))).isEqualTo("hello");
@@ -292,53 +279,18 @@ class RpcTlsTest {
     }
   }
 
-  private static void createKeyStore(String name, Path file) throws Exception {
-    @Nullable String home = System.getProperty("java.home");
-    int status =
-        new ProcessBuilder(
-                home + "/bin/keytool",
-                "-genkeypair",
-                "-alias",
-                "own",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "SAN=dns:" + name,
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                file.toString(),
-                "-storepass",
-                new String(PASSWORD))
-            .inheritIO()
-            .start()
-            .waitFor();
-    assertThat(status).isZero();
-  }
-
-  /// A new context whose certificate only contexts with the same name trust. Tests share the key
-  /// stores, because each takes a process to create.
+  /// A new context whose certificate only contexts with the same name trust.
   private static SSLContext context(String name) throws Exception {
-    Path file = directory.resolve(name + ".p12");
+    Path file = directory.resolve(name + ".pem");
     if (!Files.exists(file)) {
-      createKeyStore(name, file);
+      Identity identity = Identity.selfSigned(name, Identity.names(name));
+      Files.writeString(file, identity.certificatePem() + identity.keyPem());
     }
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(file)) {
-      keys.load(in, PASSWORD);
-    }
-    KeyManagerFactory own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    own.init(keys, PASSWORD);
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, PASSWORD);
-    trusted.setCertificateEntry("own", keys.getCertificate("own"));
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(own.getKeyManagers(), trust.getTrustManagers(), null);
+    context.init(
+        PemStores.keys(file, file).getKeyManagers(),
+        PemStores.trust(file.toString(), "").getTrustManagers(),
+        null);
     return context;
   }
 
