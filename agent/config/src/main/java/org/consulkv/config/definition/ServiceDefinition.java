@@ -30,6 +30,9 @@ public record ServiceDefinition(
     List<CheckDefinition> checks,
     Optional<Sidecar> sidecar,
     Optional<String> fieldError) {
+  /// Checks repeat the name and id of their service, so a short definition could fill the heap.
+  private static final int MAX_REPEATED_CHARS = 1 << 20;
+
   public ServiceDefinition {
     checks = List.copyOf(checks);
   }
@@ -42,6 +45,14 @@ public record ServiceDefinition(
       Optional<Sidecar> sidecar,
       Optional<String> fieldError) {
     Service service = complete(definition.withDefaultPort());
+    long repeatedChars = (long) checks.size() * (service.name().length() + service.id().length());
+    if (repeatedChars > MAX_REPEATED_CHARS) {
+      String error =
+          "Invalid Checks: they repeat the service's name and ID with more than "
+              + MAX_REPEATED_CHARS
+              + " characters; define fewer checks";
+      return new ServiceDefinition(service, token, List.of(), sidecar, Optional.of(error));
+    }
     List<CheckDefinition> named = new ArrayList<>();
     for (int i = 0; i < checks.size(); i++) {
       named.add(complete(checks.get(i), service, checks.size() > 1 ? ":" + (i + 1) : ""));
