@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.faults.Shard;
 import org.consulkv.faults.bounds.Attacks.Attack;
@@ -87,6 +88,7 @@ class RouteBoundsTest {
 
   private final List<String> tokens = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
+  private final List<Runnable> postponed = new ArrayList<>();
   private LoadedServer server;
   private JsonNode document;
   private List<Example> examples;
@@ -165,16 +167,21 @@ class RouteBoundsTest {
     List<Example> selected =
         Shard.ofThisRun()
             .of(examples.stream().filter(example -> example.name().matches(only)).toList());
-    var budget = new TimeBudget(selected.size());
-    return selected.stream()
-        .map(example ->
-            DynamicTest.dynamicTest(
-                example.name(),
-                () -> {
-                  problems.clear();
-                  attack(example, TimeBudget.within(budget.nextShare()));
-                  assertThat(problems).as(example.name()).isEmpty();
-                }));
+    var budget = new TimeBudget(selected.size() + 1);
+    return Stream.concat(
+        selected.stream()
+            .map(example -> timed(example.name(), budget, hasTime -> attack(example, hasTime))),
+        Stream.of(timed("postponed inputs", budget, this::sendPostponed)));
+  }
+
+  private DynamicTest timed(String name, TimeBudget budget, Consumer<BooleanSupplier> attacks) {
+    return DynamicTest.dynamicTest(
+        name,
+        () -> {
+          problems.clear();
+          attacks.accept(TimeBudget.within(budget.nextShare()));
+          assertThat(problems).as(name).isEmpty();
+        });
   }
 
   @Test
@@ -196,22 +203,37 @@ class RouteBoundsTest {
         attacks.stream().filter(Attack::isCentral).findFirst().orElse(attacks.getFirst());
     send(example, first, first.largest() + 8192, token);
     send(example, first, first.largest(), "");
-    int omitted = 0;
     for (Attack attack : attacks) {
-      if (!attack.equals(first) && !hasTime.getAsBoolean()) {
-        omitted++;
-        continue;
-      }
-      double share = attack.isCentral() ? CENTRAL_SHARE : OTHER_SHARE;
-      if (attack.equals(first) || random.nextDouble() < share) {
-        send(example, attack, ANONYMOUS_BYTES, "");
-        Optional<Request> accepted = largestAccepted(example, attack, token);
-        if (attack.equals(first) && random.nextDouble() < CONCURRENT_SHARE) {
+      if (attack.equals(first)) {
+        Optional<Request> accepted = sendInAllSizes(example, attack, token);
+        if (random.nextDouble() < CONCURRENT_SHARE) {
           accepted.ifPresent(request -> sendConcurrently(example, request, token));
+        }
+      } else if (random.nextDouble() < (attack.isCentral() ? CENTRAL_SHARE : OTHER_SHARE)) {
+        Runnable input = () -> sendInAllSizes(example, attack, token);
+        if (hasTime.getAsBoolean()) {
+          input.run();
+        } else {
+          postponed.add(input);
         }
       }
     }
-    TimeBudget.reportOmitted(example.name(), omitted, attacks.size());
+  }
+
+  /// Uses the time that operations with few inputs have left.
+  private void sendPostponed(BooleanSupplier hasTime) {
+    Collections.shuffle(postponed, new Random(Long.getLong("faults.seed", 1)));
+    int sent = 0;
+    while (sent < postponed.size() && hasTime.getAsBoolean()) {
+      postponed.get(sent++).run();
+    }
+    TimeBudget.reportOmitted("postponed inputs", postponed.size() - sent, postponed.size());
+  }
+
+  /// Returns the largest request that was accepted.
+  private Optional<Request> sendInAllSizes(Example example, Attack attack, String token) {
+    send(example, attack, ANONYMOUS_BYTES, "");
+    return largestAccepted(example, attack, token);
   }
 
   private String weakestToken(Example example) {
@@ -259,7 +281,14 @@ class RouteBoundsTest {
   private Response send(Example example, Attack attack, int size, String token) {
     Request request = attack.ofSize().apply(size);
     Response response = send(example, request, token);
-    String what = attack.name() + ", " + size + " bytes" + (token.isEmpty() ? ", no token" : "");
+    String what =
+        example.name()
+            + ": "
+            + attack.name()
+            + ", "
+            + size
+            + " bytes"
+            + (token.isEmpty() ? ", no token" : "");
     // The server closes a connection with too many lines in its head.
     if ((response.status() == 0 && !attack.name().equals("folded field"))
         || response.text().contains("internal error")) {
