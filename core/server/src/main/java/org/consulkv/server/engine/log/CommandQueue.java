@@ -65,26 +65,19 @@ public final class CommandQueue {
   CompletableFuture<Outcome> propose(CallerId caller, int cost, Command command, Bytes encoded) {
     KeyScope scope = KeyScope.of(command);
     if (scope != null) {
-      return scoped.run(
-          caller,
-          1,
-          encoded.length(),
-          () ->
-              proposeCostly(caller, encoded, () -> reserveAndPropose(scope, encoded))
-                  .whenComplete((_, _) -> reserved = null));
+      return proposeScoped(caller, scope, encoded);
     }
     if (cost < CommandCost.COSTLY) {
       return isAffected(command)
           ? afterScoped(caller, encoded, () -> proposeCheap(caller, cost, encoded))
           : proposeCheap(caller, cost, encoded);
     }
-    Supplier<CompletableFuture<Outcome>> again = () -> propose(caller, cost, command, encoded);
     return proposeCostly(
         caller,
         encoded,
         () ->
             isAffected(command)
-                ? detached(afterScoped(caller, encoded, again))
+                ? detached(proposeScoped(caller, null, encoded))
                 : log.apply(encoded));
   }
 
@@ -100,8 +93,23 @@ public final class CommandQueue {
         .thenCompose(CommandQueue::resolved);
   }
 
+  /// The caller waits for its turn in [#scoped], and the command then takes one of the server among
+  /// the costly ones. Behind its caller's backlog, it would hold up all that wait for [#scoped].
+  ///
+  /// @param scope null for a costly command that only has to wait for reserved keys
+  private CompletableFuture<Outcome> proposeScoped(
+      CallerId caller, @Nullable KeyScope scope, Bytes command) {
+    return scoped.run(
+        caller,
+        1,
+        command.length(),
+        () ->
+            proposeCostly(CallerId.SYSTEM, command, () -> reserveAndPropose(scope, command))
+                .whenComplete((_, _) -> reserved = null));
+  }
+
   /// Reserves the keys only now, so that no other command waits while this one is in a queue.
-  private CompletableFuture<Outcome> reserveAndPropose(KeyScope scope, Bytes command) {
+  private CompletableFuture<Outcome> reserveAndPropose(@Nullable KeyScope scope, Bytes command) {
     reserved = scope;
     return log.apply(command);
   }

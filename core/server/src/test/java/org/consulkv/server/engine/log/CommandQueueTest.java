@@ -15,6 +15,7 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,23 @@ class CommandQueueTest {
     var _ = propose(1, MODEST, 1, "put");
     outcomes.getFirst().complete(DONE);
     assertThat(log).containsExactly("rollback", "put", "tree");
+  }
+
+  @Test
+  void aLargeSyncDoesNotWaitForTheBacklogOfAnotherCallerThatSyncs() {
+    var _ = propose(100, GREEDY, CommandCost.COSTLY, "entry");
+    proposeLargeSync(GREEDY);
+    proposeLargeSync(MODEST);
+    for (int i = 0; i < 3; i++) {
+      outcomes.getLast().complete(DONE);
+    }
+
+    assertThat(log).containsExactly("entry", "greedy", "entry", "modest");
+  }
+
+  private void proposeLargeSync(CallerId caller) {
+    var sync = new SyncCommand.Commit(1, 1, List.of(), Key.of(caller.name()), false, 0, "");
+    var _ = queue.propose(caller, CommandCost.COSTLY, sync, Bytes.utf8(caller.name()));
   }
 
   @Test
