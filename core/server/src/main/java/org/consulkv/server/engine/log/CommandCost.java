@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.log;
 
 import java.util.List;
+import org.consulkv.limits.caller.CallerId;
 import org.consulkv.state.Command;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
@@ -72,6 +73,25 @@ final class CommandCost {
           default -> COSTLY;
         };
     return Math.clamp(rows, 1, COSTLY);
+  }
+
+  /// Returns the share in which a caller's command waits.
+  static CallerId share(Command command, CallerId caller) {
+    if (isStaged(command)) {
+      return CallerId.SYSTEM;
+    }
+    return isEssential(command) ? caller.reserve() : caller;
+  }
+
+  /// Whether the command belongs to the one sync that is being staged. That has had its turn, and
+  /// other syncs wait for it, so it must not wait behind the backlog of its caller.
+  private static boolean isStaged(Command command) {
+    return switch (command) {
+      case SyncCommand.Stage _ -> true;
+      case SyncCommand.Commit commit -> commit.parts() > 0;
+      case AuthorizedCommand authorized -> isStaged(authorized.command());
+      default -> false;
+    };
   }
 
   /// Whether the command keeps sessions or checks alive, or is one with which an operator ends an

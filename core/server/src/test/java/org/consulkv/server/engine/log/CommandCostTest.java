@@ -15,6 +15,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.session.SessionCommand;
 import org.consulkv.state.session.SessionId;
 import org.consulkv.state.txn.KvVerb;
@@ -35,6 +36,18 @@ class CommandCostTest {
   private static TxnCommand deleting(String prefix, int times) {
     var op = new TxnOp.KvOp(KvVerb.DELETE_TREE, Key.of(prefix), Bytes.EMPTY, 0, 0, "");
     return new TxnCommand(Collections.nCopies(times, op));
+  }
+
+  @Test
+  void onlyAStagedSyncUsesTheShareOfTheServer() {
+    CallerId caller = CallerId.ofToken("a");
+    var stage = new SyncCommand.Stage(1, 0, List.of());
+    var staged = new SyncCommand.Commit(1, 1, List.of(), Key.of("a/"), false, 0, "");
+    var small = new SyncCommand.Commit(0, 0, List.of(), Key.of("a/"), false, 0, "");
+
+    assertThat(CommandCost.share(stage, caller)).isEqualTo(CallerId.SYSTEM);
+    assertThat(CommandCost.share(staged, caller)).isEqualTo(CallerId.SYSTEM);
+    assertThat(CommandCost.share(small, caller)).isEqualTo(caller);
   }
 
   @Test
