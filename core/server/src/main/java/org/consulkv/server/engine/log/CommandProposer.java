@@ -184,7 +184,7 @@ public final class CommandProposer {
   /// Checks and proposes a command that [#waitsForKeys] again when these are free.
   public CompletableFuture<Outcome> whenKeysAreFree(
       Command command, CallerId caller, Supplier<CompletableFuture<Outcome>> attempt) {
-    return queue.afterScoped(caller, CommandCodec.encode(command), attempt);
+    return queue.afterReservation(caller, CommandCodec.encode(command), attempt);
   }
 
   /// Checks that all servers can restore a state that needs so much memory.

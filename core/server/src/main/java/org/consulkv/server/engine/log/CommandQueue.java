@@ -41,12 +41,17 @@ public final class CommandQueue {
   private final Turns cheap;
   private final Turns costly;
 
-  /// Held by a command that the store may apply in the background, until it has ended. Commands
-  /// that depend on its keys wait here, because in the log they would delay all later ones.
+  /// Held by a command that the store may apply in the background, until it has ended.
   private final Turns scoped;
 
-  /// The keys of the command that holds [#scoped].
-  private volatile @Nullable KeyScope reserved;
+  /// Held while keys are reserved. Commands that depend on them wait here, because in the log they
+  /// would delay all later ones. They all proceed before the next reservation.
+  private final Turns dependent;
+
+  private volatile @Nullable Reservation reserved;
+
+  /// The keys of the command that holds [#scoped], and its slot of [#dependent].
+  private record Reservation(KeyScope keys, Turns.Slot slot) {}
 
   /// @param memory counts the commands that wait
   public CommandQueue(
@@ -55,10 +60,10 @@ public final class CommandQueue {
     this.clock = clock;
     this.timers = timers;
     cheap = Turns.forWork(WINDOW, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("writes")));
-    costly =
-        Turns.forWork(1, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes")));
-    scoped =
-        Turns.forWork(1, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes")));
+    var costlyLimits = new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes"));
+    costly = Turns.forWork(1, costlyLimits);
+    scoped = Turns.forWork(1, costlyLimits);
+    dependent = Turns.forWork(1, costlyLimits);
   }
 
   /// Proposes a command in the turn of its caller. The server's own cheap commands do not wait.
@@ -69,7 +74,7 @@ public final class CommandQueue {
     }
     if (cost < CommandCost.COSTLY) {
       return isAffected(command)
-          ? afterScoped(caller, encoded, () -> proposeCheap(caller, cost, encoded))
+          ? afterReservation(caller, encoded, () -> proposeCheap(caller, cost, encoded))
           : proposeCheap(caller, cost, encoded);
     }
     return proposeCostly(
@@ -82,13 +87,13 @@ public final class CommandQueue {
   }
 
   boolean isAffected(Command command) {
-    KeyScope scope = reserved;
-    return scope != null && scope.affects(command);
+    Reservation current = reserved;
+    return current != null && current.keys().affects(command);
   }
 
-  CompletableFuture<Outcome> afterScoped(
+  CompletableFuture<Outcome> afterReservation(
       CallerId caller, Bytes command, Supplier<CompletableFuture<Outcome>> proposal) {
-    return scoped
+    return dependent
         .run(caller, 1, command.length(), () -> detached(proposal.get()))
         .thenCompose(CommandQueue::resolved);
   }
@@ -105,13 +110,28 @@ public final class CommandQueue {
         command.length(),
         () ->
             proposeCostly(CallerId.SYSTEM, command, () -> reserveAndPropose(scope, command))
-                .whenComplete((_, _) -> reserved = null));
+                .whenComplete((_, _) -> endReservation()));
   }
 
   /// Reserves the keys only now, so that no other command waits while this one is in a queue.
   private CompletableFuture<Outcome> reserveAndPropose(@Nullable KeyScope scope, Bytes command) {
-    reserved = scope;
-    return log.apply(command);
+    if (scope == null) {
+      return log.apply(command);
+    }
+    return dependent
+        .acquire(CallerId.SYSTEM)
+        .thenCompose(slot -> {
+          reserved = new Reservation(scope, slot);
+          return log.apply(command);
+        });
+  }
+
+  private void endReservation() {
+    Reservation ended = reserved;
+    reserved = null;
+    if (ended != null) {
+      ended.slot().close();
+    }
   }
 
   /// Ends a turn before the outcome is known.

@@ -65,6 +65,29 @@ class CommandQueueTest {
     assertThat(log).containsExactly("entry", "greedy", "entry", "modest");
   }
 
+  @Test
+  void allWritesToReservedKeysEnterTheLogBeforeTheNextLargeSync() {
+    proposeLargeSync(GREEDY);
+    proposeLargeSync(GREEDY);
+    var _ = propose(3, MODEST, 1, "greedy/a");
+    assertThat(log).containsExactly("greedy");
+
+    outcomes.getFirst().complete(DONE);
+
+    assertThat(log).containsExactly("greedy", "greedy/a", "greedy/a", "greedy/a", "greedy");
+  }
+
+  @Test
+  void freesTheKeysOfALargeSyncThatHasFailed() {
+    proposeLargeSync(GREEDY);
+    var _ = propose(1, MODEST, 1, "greedy/cheap");
+
+    outcomes.getFirst().completeExceptionally(new IllegalStateException("no leader"));
+    var _ = propose(1, MODEST, CommandCost.COSTLY, "greedy/costly");
+
+    assertThat(log).containsExactly("greedy", "greedy/cheap", "greedy/costly");
+  }
+
   private void proposeLargeSync(CallerId caller) {
     var sync = new SyncCommand.Commit(1, 1, List.of(), Key.of(caller.name()), false, 0, "");
     var _ = queue.propose(caller, CommandCost.COSTLY, sync, Bytes.utf8(caller.name()));
