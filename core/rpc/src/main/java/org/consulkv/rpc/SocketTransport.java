@@ -5,7 +5,9 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -66,6 +68,15 @@ public enum SocketTransport {
 
   public Class<? extends ServerChannel> listening() {
     return this == EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /// The `RECVBUF_ALLOCATOR` with which a listening channel accepts up to so many connections in
+  /// each round of its event loop.
+  public static RecvByteBufAllocator accepting(int connections) {
+    // With epoll, Netty 4.2.18 takes the accepted descriptor for a short read, and stops after one.
+    return new ServerChannelRecvByteBufAllocator()
+        .respectMaybeMoreData(false)
+        .maxMessagesPerRead(connections);
   }
 
   public Class<? extends Channel> connecting() {

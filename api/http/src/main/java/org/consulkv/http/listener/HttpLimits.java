@@ -81,5 +81,9 @@ public final class HttpLimits {
   /// Size of the queue of connections that were not accepted yet (`listen` backlog).
   public static final int BACKLOG = 4096;
 
+  /// Connections that are accepted in one round of an event loop. It is more than one address may
+  /// open by default, so that no client waits many rounds of a busy loop behind them.
+  static final int ACCEPTS = 256;
+
   private HttpLimits() {}
 }

@@ -11,7 +11,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -175,10 +174,7 @@ public final class HttpListener implements AutoCloseable {
             .group(loops)
             .channel(type)
             .option(ChannelOption.SO_BACKLOG, HttpLimits.BACKLOG)
-            // By default, a client would wait one round of a busy loop for every 16 before it.
-            .option(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(HttpLimits.BACKLOG))
+            .option(ChannelOption.RECVBUF_ALLOCATOR, SocketTransport.accepting(HttpLimits.ACCEPTS))
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(new ConnectionInitializer(secure));
     if (tcp) {
