@@ -6,17 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.logging.LoggingHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -54,59 +49,6 @@ class SocketTransportTest {
     tasks.incrementAndGet();
     if (!end.isDone()) {
       loop.execute(() -> workUntil(end, loop, tasks));
-    }
-  }
-
-  @Test
-  void acceptsManyConnectionsInOneRound() throws IOException {
-    EventLoopGroup loops = SocketTransport.best().loops("test", 1);
-    List<SocketChannel> callers = new ArrayList<>();
-    try {
-      var firstRound = new AcceptCounter();
-      Channel listening =
-          new ServerBootstrap()
-              .group(loops)
-              .channel(SocketTransport.best().listening())
-              .option(ChannelOption.RECVBUF_ALLOCATOR, SocketTransport.accepting(20))
-              .handler(firstRound)
-              .childHandler(new LoggingHandler())
-              .bind(InetAddress.getLoopbackAddress(), 0)
-              .syncUninterruptibly()
-              .channel();
-      // The loop is busy while they connect.
-      var _ =
-          loops
-              .submit(() -> {
-                while (callers.size() < 30) {
-                  callers.add(SocketChannel.open(listening.localAddress()));
-                }
-                return true;
-              })
-              .syncUninterruptibly();
-
-      assertThat(firstRound.accepted.join()).isEqualTo(20);
-    } finally {
-      var _ = loops.shutdownGracefully(0, 0, SECONDS);
-      for (SocketChannel caller : callers) {
-        caller.close();
-      }
-    }
-  }
-
-  /// Counts the connections of the first round.
-  private static final class AcceptCounter extends ChannelInboundHandlerAdapter {
-    final CompletableFuture<Integer> accepted = new CompletableFuture<>();
-    private int count;
-
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object connection) {
-      count++;
-      context.fireChannelRead(connection);
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-      accepted.complete(count);
     }
   }
 

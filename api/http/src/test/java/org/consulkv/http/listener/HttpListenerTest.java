@@ -4,13 +4,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.EventLoop;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.consulkv.config.ListenAddress;
@@ -70,6 +74,42 @@ class HttpListenerTest {
             HttpListener.start(secure, application, transport, null);
         RawClient client = RawClient.to(withoutCertificates.addresses().getFirst())) {
       assertThatThrownBy(() -> client.get("/a").answer()).isInstanceOf(IOException.class);
+    }
+  }
+
+  /// Each round of a busy loop can take half a second.
+  @Test
+  void aClientBehindManyNewConnectionsWaitsOnlyAFewRoundsOfTheLoop() throws Exception {
+    EventLoop loop = listener.loop();
+    List<RawClient> clients = new ArrayList<>();
+    var rounds = new CompletableFuture<Integer>();
+    try {
+      Callable<Boolean> connectWhileBusy =
+          () -> {
+            while (clients.size() < 190) {
+              clients.add(client());
+            }
+            clients.getLast().get("/park");
+            countRoundsUntilParked(loop, 0, rounds);
+            return true;
+          };
+      var _ = loop.submit(connectWhileBusy).sync();
+
+      assertThat(rounds.get(20, TimeUnit.SECONDS)).isLessThan(10);
+    } finally {
+      for (RawClient client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  /// A scheduled task runs after the next poll.
+  private void countRoundsUntilParked(EventLoop loop, int past, CompletableFuture<Integer> rounds) {
+    if (application.parked.isEmpty()) {
+      var _ =
+          loop.schedule(() -> countRoundsUntilParked(loop, past + 1, rounds), 0, TimeUnit.SECONDS);
+    } else {
+      rounds.complete(past);
     }
   }
 
