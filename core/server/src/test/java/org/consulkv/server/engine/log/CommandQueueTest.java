@@ -78,6 +78,29 @@ class CommandQueueTest {
   }
 
   @Test
+  void aCostlyWriteToReservedKeysWaitsForOneLargeSyncAndLetsOthersPass() {
+    var background = new CompletableFuture<Outcome>();
+    Outcome.Pending pending =
+        action -> {
+          var _ = background.thenAccept(action);
+        };
+    proposeLargeSync(GREEDY);
+    outcomes.getFirst().complete(pending);
+    var write = propose(1, MODEST, CommandCost.COSTLY, "greedy/tree").getFirst();
+    proposeLargeSync(GREEDY);
+    var _ = propose(1, MODEST, CommandCost.COSTLY, "other");
+    outcomes.getLast().complete(DONE);
+    assertThat(log).containsExactly("greedy", "other");
+
+    background.complete(DONE);
+    assertThat(log).containsExactly("greedy", "other", "greedy/tree");
+
+    outcomes.getLast().complete(DONE);
+    assertThat(write).isCompletedWithValue(DONE);
+    assertThat(log).containsExactly("greedy", "other", "greedy/tree", "greedy");
+  }
+
+  @Test
   void freesTheKeysOfALargeSyncThatHasFailed() {
     proposeLargeSync(GREEDY);
     var _ = propose(1, MODEST, 1, "greedy/cheap");
