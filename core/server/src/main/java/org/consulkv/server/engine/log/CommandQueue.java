@@ -98,8 +98,8 @@ public final class CommandQueue {
         .thenCompose(CommandQueue::resolved);
   }
 
-  /// The caller waits for its turn in [#scoped], and the command then takes one of the server among
-  /// the costly ones. Behind its caller's backlog, it would hold up all that wait for [#scoped].
+  /// Waits for the caller's turn in [#scoped], and then in the server's share of [#costly]. In the
+  /// caller's share, its backlog would delay this command, and with it all that wait for [#scoped].
   ///
   /// @param scope null for a costly command that only has to wait for reserved keys
   private CompletableFuture<Outcome> proposeScoped(
