@@ -78,6 +78,10 @@ public final class HttpLimits {
   /// How long to wait, after the last response, until the client closes the connection.
   public static final Duration LINGER = Duration.ofSeconds(2);
 
+  /// So many refused connections stay open for [#LINGER], each with a file descriptor. Further ones
+  /// are closed at once, so their clients may see a reset instead of the response.
+  public static final int MAX_LINGERING_REFUSALS = 256;
+
   /// Size of the queue of connections that were not accepted yet (`listen` backlog).
   public static final int BACKLOG = 4096;
 

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.HttpConfig;
@@ -62,6 +63,7 @@ public final class HttpListener implements AutoCloseable {
       new ConnectionsByAddress(() -> maxConnectionsPerClient);
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
   private final AtomicInteger connectionCount = new AtomicInteger();
+  private final Semaphore lingeringRefusals = new Semaphore(HttpLimits.MAX_LINGERING_REFUSALS);
   private final SocketTransport transport;
   private final EventLoopGroup loops;
   private final List<Channel> bound = new ArrayList<>();
@@ -258,7 +260,11 @@ public final class HttpListener implements AutoCloseable {
     }
     ChannelWrites.writeAndFlush(
         channel, channel.alloc().buffer().writeBytes(ProtocolError.TOO_MANY_CONNECTIONS));
-    closeGracefully(channel, false);
+    boolean lingers = lingeringRefusals.tryAcquire();
+    if (lingers) {
+      channel.closeFuture().addListener(closed -> lingeringRefusals.release());
+    }
+    closeGracefully(channel, !lingers);
     return false;
   }
 

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -351,6 +352,34 @@ class HttpListenerTest {
       listener.connectionsPerClient(3);
       try (RawClient third = client()) {
         assertThat(third.get("/3").answer().status()).isEqualTo(200);
+      }
+    }
+  }
+
+  @Test
+  void keepsOnlySomeRefusedConnectionsOpen() throws IOException {
+    listener.close();
+    listener = start(1);
+    try (RawClient admitted = client()) {
+      assertThat(admitted.get("/1").answer().status()).isEqualTo(200);
+      int open = 0;
+      while (open < 5000 && staysOpenAfterRefusal()) {
+        open++;
+      }
+      assertThat(open).isBetween(HttpLimits.MAX_LINGERING_REFUSALS, 4999);
+    }
+  }
+
+  /// A closed socket answers the first write with a reset, so the second one fails.
+  private boolean staysOpenAfterRefusal() throws IOException {
+    try (RawClient refused = client()) {
+      assertThat(refused.answer().status()).isEqualTo(429);
+      assertThat(refused.ended()).isTrue();
+      try {
+        refused.send("a").send("b");
+        return true;
+      } catch (SocketException reset) {
+        return false;
       }
     }
   }
