@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Work starts at once while a slot is free. Otherwise it waits in the queue of its caller, and the
 /// queues are served round robin. So a caller waits for one piece of work of each other caller,
-/// however much they have queued. The work of one caller starts in order.
+/// however much they have queued. The work of one caller starts in order, except with [#runSoon].
 ///
 /// Threading: thread-safe; guarded by its own monitor, which is not held while work is started.
 /// Work that has waited starts on a thread that has ended other work, so starting must not block.
@@ -135,7 +135,14 @@ public final class Turns {
   /// @param bytes its memory while it waits
   public <T extends @Nullable Object> CompletableFuture<T> run(
       CallerId caller, long weight, long bytes, Supplier<CompletableFuture<T>> work) {
-    return submit(caller, weight, WAITER_BYTES + bytes, work);
+    return submit(caller, weight, WAITER_BYTES + bytes, false, work);
+  }
+
+  /// As [#run(CallerId, long, long, Supplier)] with one slot, for work that other callers wait for.
+  /// It overtakes the backlog of its caller, except for the oldest work, so that this advances too.
+  public <T extends @Nullable Object> CompletableFuture<T> runSoon(
+      CallerId caller, long bytes, Supplier<CompletableFuture<T>> work) {
+    return submit(caller, 1, WAITER_BYTES + bytes, true, work);
   }
 
   /// Completes with a slot in the caller's turn, or fails with the [Refusal].
@@ -176,20 +183,20 @@ public final class Turns {
     @Override
     public void execute(Runnable task) {
       AsyncErrors.report(
-          turns.submit(caller, 1, 0, () -> CompletableFuture.runAsync(task, threads)));
+          turns.submit(caller, 1, 0, false, () -> CompletableFuture.runAsync(task, threads)));
     }
   }
 
   /// @param bytes 0 for work that is never refused
   private <T extends @Nullable Object> CompletableFuture<T> submit(
-      CallerId caller, long weight, long bytes, Supplier<CompletableFuture<T>> work) {
+      CallerId caller, long weight, long bytes, boolean soon, Supplier<CompletableFuture<T>> work) {
     Waiter<T> waiter = null;
     synchronized (this) {
       if (waiting == 0 && !starting && hasSlotFor(caller)) {
         count(caller, weight);
       } else if (bytes == 0 || limits.memory().tryReserve(caller, bytes)) {
         waiter = new Waiter<>(caller, weight, bytes, work);
-        enqueue(waiter);
+        enqueue(waiter, soon);
       } else {
         return CompletableFuture.failedFuture(limits.refusal().whenFull(isHeavy(caller)));
       }
@@ -258,10 +265,15 @@ public final class Turns {
     }
   }
 
-  private void enqueue(Waiter<?> waiter) {
+  private void enqueue(Waiter<?> waiter, boolean soon) {
     CallerQueue queue = queues.computeIfAbsent(waiter.caller, _ -> new CallerQueue());
     queue.hadBacklog |= !queue.waiters.isEmpty();
     queue.waiters.add(waiter);
+    if (soon) {
+      Waiter<?> oldest = queue.waiters.getFirst();
+      queue.waiters.addFirst(waiter);
+      queue.waiters.addFirst(oldest);
+    }
     waiting++;
     if (waiter.bytes > 0) {
       waiter.timeout = limits.timers().after(limits.maxWait(), () -> expire(waiter));

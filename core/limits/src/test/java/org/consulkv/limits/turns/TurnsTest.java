@@ -74,6 +74,16 @@ class TurnsTest {
   }
 
   @Test
+  void workThatOthersWaitForOvertakesItsBacklogButNoOtherCaller() {
+    Stream.of("g1", "g2", "g3").forEach(name -> outcome(submit(GREEDY, name)));
+    Stream.of("m1", "m2").forEach(name -> outcome(submit(MODEST, name)));
+    var _ = turns.runSoon(GREEDY, 0, () -> begin("soon"));
+    endAll();
+    assertThat(started).containsExactly("g1", "m1", "g2", "m2", "soon", "g3");
+    assertThat(memory.usedBytes()).isZero();
+  }
+
+  @Test
   void aFullQueueRefusesTheHeaviestCallerAndAdmitsAnother() {
     List<String> flood =
         IntStream.range(0, 200).mapToObj(_ -> outcome(submit(GREEDY, ""))).toList();

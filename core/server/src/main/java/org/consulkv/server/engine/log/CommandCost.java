@@ -75,9 +75,9 @@ final class CommandCost {
     return Math.clamp(rows, 1, COSTLY);
   }
 
-  /// Returns the share in which a caller's command waits.
-  static CallerId share(Command command, CallerId caller) {
-    if (isStaged(command)) {
+  /// Returns the share in which a caller's command waits. Only a cheap one gets the server's.
+  static CallerId share(Command command, int cost, CallerId caller) {
+    if (cost < COSTLY && isStaged(command)) {
       return CallerId.SYSTEM;
     }
     return isEssential(command) ? caller.reserve() : caller;
@@ -85,7 +85,7 @@ final class CommandCost {
 
   /// Whether the command belongs to the one sync that is being staged. That has had its turn, and
   /// other syncs wait for it, so it must not wait behind the backlog of its caller.
-  private static boolean isStaged(Command command) {
+  static boolean isStaged(Command command) {
     return switch (command) {
       case SyncCommand.Stage _ -> true;
       case SyncCommand.Commit commit -> commit.parts() > 0;

@@ -204,7 +204,7 @@ public final class CommandProposer {
   private CompletableFuture<Outcome> submit(
       Command command, CallerId caller, Bytes encoded, LeaderRetry wait) {
     int cost = CommandCost.of(command, snapshots.get());
-    CallerId share = CommandCost.share(command, caller);
+    CallerId share = CommandCost.share(command, cost, caller);
     Supplier<CompletableFuture<Outcome>> proposal =
         () -> queue.propose(share, cost, command, encoded);
     return upgrade.isRequiredFor(command)

@@ -70,20 +70,17 @@ public final class CommandQueue {
   CompletableFuture<Outcome> propose(CallerId caller, int cost, Command command, Bytes encoded) {
     KeyScope scope = KeyScope.of(command);
     if (scope != null) {
-      return proposeScoped(caller, scope, encoded);
+      Supplier<CompletableFuture<Outcome>> proposal = () -> proposeScoped(caller, scope, encoded);
+      return CommandCost.isStaged(command)
+          ? scoped.runSoon(caller, encoded.length(), proposal)
+          : scoped.run(caller, 1, encoded.length(), proposal);
     }
     if (cost < CommandCost.COSTLY) {
-      return isAffected(command)
-          ? afterReservation(caller, encoded, () -> proposeCheap(caller, cost, encoded))
-          : proposeCheap(caller, cost, encoded);
+      return proposeCheap(caller, cost, command, encoded);
     }
     return proposeCostly(
-        caller,
-        encoded,
-        () ->
-            isAffected(command)
-                ? detached(proposeScoped(caller, null, encoded))
-                : log.apply(encoded));
+        work -> costly.run(caller, 1, encoded.length(), work),
+        () -> isAffected(command) ? detached(betweenScoped(caller, encoded)) : log.apply(encoded));
   }
 
   boolean isAffected(Command command) {
@@ -98,19 +95,21 @@ public final class CommandQueue {
         .thenCompose(CommandQueue::resolved);
   }
 
-  /// Waits for the caller's turn in [#scoped], and then in the server's share of [#costly]. In the
-  /// caller's share, its backlog would delay this command, and with it all that wait for [#scoped].
+  /// Proposes a costly command that depends on reserved keys, at a time when none are reserved.
+  private CompletableFuture<Outcome> betweenScoped(CallerId caller, Bytes command) {
+    return scoped.run(caller, 1, command.length(), () -> proposeScoped(caller, null, command));
+  }
+
+  /// Proposes the command that holds [#scoped]. It uses a turn of its caller, so that a flood gets
+  /// no further share, but overtakes the backlog, which would delay all that wait for [#scoped].
   ///
-  /// @param scope null for a costly command that only has to wait for reserved keys
+  /// @param scope null if it reserves no keys
   private CompletableFuture<Outcome> proposeScoped(
       CallerId caller, @Nullable KeyScope scope, Bytes command) {
-    return scoped.run(
-        caller,
-        1,
-        command.length(),
-        () ->
-            proposeCostly(CallerId.SYSTEM, command, () -> reserveAndPropose(scope, command))
-                .whenComplete((_, _) -> endReservation()));
+    return proposeCostly(
+            work -> costly.runSoon(caller, command.length(), work),
+            () -> reserveAndPropose(scope, command))
+        .whenComplete((_, _) -> endReservation());
   }
 
   /// Reserves the keys only now, so that no other command waits while this one is in a queue.
@@ -153,20 +152,37 @@ public final class CommandQueue {
     return result;
   }
 
-  private CompletableFuture<Outcome> proposeCheap(CallerId caller, int cost, Bytes command) {
-    if (caller.kind() == CallerId.Kind.SYSTEM) {
-      return log.apply(command);
+  private CompletableFuture<Outcome> proposeCheap(
+      CallerId caller, int cost, Command command, Bytes encoded) {
+    if (isAffected(command)) {
+      return afterReservation(caller, encoded, () -> proposeCheap(caller, cost, command, encoded));
     }
-    int length = command.length();
-    return cheap.run(caller, cost + length / ROW_BYTES, length, () -> log.apply(command));
+    if (caller.kind() == CallerId.Kind.SYSTEM) {
+      return log.apply(encoded);
+    }
+    // Its keys may have been reserved while it waited.
+    Supplier<CompletableFuture<Outcome>> proposal =
+        () ->
+            isAffected(command)
+                ? detached(proposeCheap(caller, cost, command, encoded))
+                : log.apply(encoded);
+    int length = encoded.length();
+    return cheap
+        .run(caller, cost + length / ROW_BYTES, length, proposal)
+        .thenCompose(CommandQueue::resolved);
+  }
+
+  /// A place in the queue of [#costly].
+  private interface Place {
+    CompletableFuture<Boolean> run(Supplier<CompletableFuture<Boolean>> work);
   }
 
   private CompletableFuture<Outcome> proposeCostly(
-      CallerId caller, Bytes command, Supplier<CompletableFuture<Outcome>> proposal) {
+      Place place, Supplier<CompletableFuture<Outcome>> proposal) {
     var outcome = new CompletableFuture<Outcome>();
     var _ =
-        costly
-            .run(caller, 1, command.length(), () -> proposeAndPause(proposal, outcome))
+        place
+            .run(() -> proposeAndPause(proposal, outcome))
             .exceptionally(outcome::completeExceptionally);
     return outcome.thenCompose(CommandQueue::resolved);
   }

@@ -39,15 +39,15 @@ class CommandCostTest {
   }
 
   @Test
-  void onlyAStagedSyncUsesTheShareOfTheServer() {
+  void onlyThePartsOfAStagedSyncUseTheShareOfTheServer() {
     CallerId caller = CallerId.ofToken("a");
     var stage = new SyncCommand.Stage(1, 0, List.of());
     var staged = new SyncCommand.Commit(1, 1, List.of(), Key.of("a/"), false, 0, "");
     var small = new SyncCommand.Commit(0, 0, List.of(), Key.of("a/"), false, 0, "");
 
-    assertThat(CommandCost.share(stage, caller)).isEqualTo(CallerId.SYSTEM);
-    assertThat(CommandCost.share(staged, caller)).isEqualTo(CallerId.SYSTEM);
-    assertThat(CommandCost.share(small, caller)).isEqualTo(caller);
+    assertThat(CommandCost.share(stage, 1, caller)).isEqualTo(CallerId.SYSTEM);
+    assertThat(CommandCost.share(staged, COSTLY, caller)).isEqualTo(caller);
+    assertThat(CommandCost.share(small, 1, caller)).isEqualTo(caller);
   }
 
   @Test

@@ -62,7 +62,18 @@ class CommandQueueTest {
       outcomes.getLast().complete(DONE);
     }
 
-    assertThat(log).containsExactly("entry", "greedy", "entry", "modest");
+    assertThat(log).containsExactly("entry", "entry", "greedy", "modest");
+  }
+
+  @Test
+  void aCostlyWriteWaitsForOneCommandOfACallerThatAlsoSyncs() {
+    var _ = propose(100, GREEDY, CommandCost.COSTLY, "entry");
+    proposeLargeSync(GREEDY);
+    var _ = propose(1, MODEST, CommandCost.COSTLY, "tree");
+
+    outcomes.getFirst().complete(DONE);
+
+    assertThat(log).containsExactly("entry", "tree");
   }
 
   @Test
@@ -75,6 +86,23 @@ class CommandQueueTest {
     outcomes.getFirst().complete(DONE);
 
     assertThat(log).containsExactly("greedy", "greedy/a", "greedy/a", "greedy/a", "greedy");
+  }
+
+  @Test
+  void aWriteWhoseKeysAreReservedWhileItWaitsLetsOthersPass() {
+    var _ = propose(CommandQueue.WINDOW, GREEDY, 1, "flood");
+    var write = propose(1, GREEDY, 1, "greedy/a").getFirst();
+    proposeLargeSync(GREEDY);
+    CompletableFuture<Outcome> sync = outcomes.getLast();
+    outcomes.getFirst().complete(DONE);
+    var _ = propose(1, MODEST, 1, "put");
+    assertThat(log).endsWith("flood", "greedy", "put");
+
+    outcomes.getLast().complete(DONE);
+    sync.complete(DONE);
+    outcomes.getLast().complete(DONE);
+    assertThat(log).endsWith("put", "greedy/a");
+    assertThat(write).isCompletedWithValue(DONE);
   }
 
   @Test
