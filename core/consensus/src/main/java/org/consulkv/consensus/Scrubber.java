@@ -105,6 +105,9 @@ final class Scrubber implements AutoCloseable {
     RaftState running = node.get();
     try {
       Optional<Finding> found = running == null ? Optional.empty() : find(running.commitIndex());
+      if (running != null && found.isEmpty() && staleTerm != 0) {
+        found = find(running.commitIndex()); // the new term may just have renamed the segment
+      }
       if (running == null || found.isEmpty()) {
         condition = ServerCondition.HEALTHY;
         staleTerm = 0;
