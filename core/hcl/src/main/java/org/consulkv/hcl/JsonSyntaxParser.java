@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.regex.Pattern;
 
 /// Reads JSON. A name given twice keeps its last value, as in Consul.
@@ -112,12 +112,11 @@ public final class JsonSyntaxParser {
   }
 
   private SyntaxNode object(int line) throws IOException, SyntaxException {
-    Map<String, SyntaxNode.Field> fields = new LinkedHashMap<>();
+    SequencedMap<String, SyntaxNode.Field> fields = new LinkedHashMap<>();
     while (required() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
       int nameLine = parser.currentTokenLocation().getLineNr();
-      fields.remove(name);
-      fields.put(name, new SyntaxNode.Field(name, value(required()), nameLine));
+      fields.putLast(name, new SyntaxNode.Field(name, value(required()), nameLine));
     }
     return new SyntaxNode.Fields(List.copyOf(fields.values()), line);
   }

@@ -6,10 +6,14 @@ import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.hcl.SyntaxNode;
 import org.jspecify.annotations.Nullable;
 
 /// JSON objects with any content, stored as compact text. Equal objects have equal texts, because
@@ -25,9 +29,13 @@ public final class JsonDocument {
     if (!(tree instanceof Map<?, ?> map) || map.isEmpty()) {
       return "";
     }
+    return text(map);
+  }
+
+  private static String text(Object object) {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = FACTORY.createGenerator(text)) {
-      write(json, map);
+      write(json, object);
     } catch (IOException e) {
       throw new UncheckedIOException("writing JSON to memory", e);
     }
@@ -36,7 +44,23 @@ public final class JsonDocument {
 
   /// @param json an object, or an empty string
   public static String parse(String json) throws SyntaxException {
-    return json.isEmpty() ? "" : of(JsonSyntaxParser.parse(json).plain());
+    if (json.isEmpty()) {
+      return "";
+    }
+    SyntaxNode.Fields object = JsonSyntaxParser.parse(json);
+    return object.entries().isEmpty() ? "" : text(object);
+  }
+
+  /// Builds no hash table, which would be slow for many names with the same hash code.
+  private static void writeSorted(JsonGenerator json, SyntaxNode.Fields object) throws IOException {
+    List<SyntaxNode.Field> fields = new ArrayList<>(object.entries());
+    fields.sort(Comparator.comparing(SyntaxNode.Field::name));
+    json.writeStartObject();
+    for (SyntaxNode.Field field : fields) {
+      json.writeFieldName(field.name());
+      write(json, field.value());
+    }
+    json.writeEndObject();
   }
 
   private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
@@ -46,6 +70,9 @@ public final class JsonDocument {
       case Boolean flag -> json.writeBoolean(flag);
       case Long number -> json.writeNumber(number);
       case Double number -> json.writeNumber(number);
+      case SyntaxNode.Fields object -> writeSorted(json, object);
+      case SyntaxNode.Items list -> write(json, list.values());
+      case SyntaxNode scalar -> write(json, scalar.plain());
       case Map<?, ?> map -> {
         Map<String, @Nullable Object> sorted = new TreeMap<>();
         map.forEach((name, inner) -> sorted.put(String.valueOf(name), inner));

@@ -19,6 +19,7 @@ import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// The rules of single entries, beyond the types of their fields. Rules that involve other entries
@@ -125,19 +126,21 @@ final class ConfigEntryValidator {
             Locale.ROOT, "the sum of all split weights must be 100, not %f", hundredths / 100.0));
   }
 
+  private static void subset(String name, ConfigValue definition) {
+    refuseUnless(
+        SUBSET.matcher(name).matches(),
+        "Subset "
+            + Quoting.go(name)
+            + " is invalid: must be 1 to 63 lower case letters, digits and inner hyphens");
+    String filter = definition instanceof Fields fields ? fields.text("Filter") : "";
+    if (!filter.isEmpty()) {
+      Filter.requireSyntax(filter, "Filter for subset " + Quoting.go(name) + " is invalid: ");
+    }
+  }
+
   private static void resolver(Fields entry) {
     Fields subsets = entry.object("Subsets");
-    for (String subset : subsets.fields().keySet()) {
-      refuseUnless(
-          SUBSET.matcher(subset).matches(),
-          "Subset "
-              + Quoting.go(subset)
-              + " is invalid: must be 1 to 63 lower case letters, digits and inner hyphens");
-      String filter = subsets.object(subset).text("Filter");
-      if (!filter.isEmpty()) {
-        Filter.requireSyntax(filter, "Filter for subset " + Quoting.go(subset) + " is invalid: ");
-      }
-    }
+    subsets.fields().forEach(ConfigEntryValidator::subset);
     String byDefault = entry.text("DefaultSubset");
     refuseUnless(
         byDefault.isEmpty() || subsets.has(byDefault),
