@@ -57,6 +57,7 @@ import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.Api;
 import org.consulkv.http.route.ApiConfig;
+import org.consulkv.http.route.BodyDecoder;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.session.SessionRoutes;
@@ -256,8 +257,13 @@ public final class HttpServer implements AutoCloseable {
                     .map(Server::waitingQueries)
                     .or(() -> views.map(ViewReads::waiting))
                     .orElse(0));
+    var bodies =
+        new BodyDecoder(
+            WorkerThreads.of("decode", WorkerThreads.FOR_REQUESTS),
+            MemoryPlan.PROCESS.openRequests());
     return new ApiDispatcher(
-        new Api(config, gateway, forwarder, access, agent.server().map(Server::capabilities)),
+        new Api(
+            config, gateway, forwarder, access, bodies, agent.server().map(Server::capabilities)),
         routes(agent, config, reading, mayBlock),
         audit);
   }

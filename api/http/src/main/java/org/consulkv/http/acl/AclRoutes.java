@@ -104,25 +104,30 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
   }
 
   private static void authorize(ApiRequest request) {
-    List<PermissionCheck> checks = new ArrayList<>();
-    try {
-      JsonNode list = JsonReader.read(request.body());
-      if (!list.isArray() && !list.isNull()) {
-        throw JsonObject.mismatch(list, "a list of objects");
-      }
-      for (JsonNode element : list) {
-        checks.add(AclJson.PERMISSION_CHECK.read(JsonObject.of(element)));
-      }
-    } catch (JsonDecodeException e) {
-      throw AclRequests.badRequest(MALFORMED_BODY + ": " + e.getMessage());
-    }
+    List<PermissionCheck> checks =
+        request.decode("Bad request: " + MALFORMED_BODY + ": ", AclRoutes::readChecks);
     List<PermissionCheck> answers = PermissionCheck.answer(request.caller(), checks);
     request.json(json -> AclJson.PERMISSION_CHECK.list().write(json, answers));
   }
 
+  private static List<PermissionCheck> readChecks(byte[] body) throws JsonDecodeException {
+    JsonNode list = JsonReader.read(body);
+    if (!list.isArray() && !list.isNull()) {
+      throw JsonObject.mismatch(list, "a list of objects");
+    }
+    List<PermissionCheck> checks = new ArrayList<>();
+    for (JsonNode element : list) {
+      checks.add(AclJson.PERMISSION_CHECK.read(JsonObject.of(element)));
+    }
+    return checks;
+  }
+
   /// Rewrites rules of Consul before 1.4.
   private static void translate(ApiRequest request) {
-    text(request, 200, RuleParser.translateLegacy(new String(request.body(), UTF_8)));
+    text(
+        request,
+        200,
+        request.decode(rules -> RuleParser.translateLegacy(new String(rules, UTF_8))));
   }
 
   private static void translateToken(ApiRequest request) {

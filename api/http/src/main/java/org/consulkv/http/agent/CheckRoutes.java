@@ -162,20 +162,20 @@ public final class CheckRoutes {
   }
 
   private void update(ApiRequest request) {
-    String status;
-    String output;
-    try {
-      JsonObject fields = JsonObject.of(JsonReader.read(request.body()));
-      fields.onlyKnows(UPDATE_FIELDS);
-      status = fields.text("Status");
-      output = fields.text("Output");
-    } catch (JsonDecodeException e) {
-      throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
+    Update update = request.decode(Update::read);
+    heartbeat(request, update.status(), update.output());
+  }
+
+  private record Update(CheckStatus status, String output) {
+    static Update read(byte[] body) throws JsonDecodeException {
+      JsonObject fields = JsonObject.of(JsonReader.read(body)).onlyKnows(UPDATE_FIELDS);
+      String status = fields.text("Status");
+      String output = fields.text("Output");
+      return new Update(
+          CheckStatus.of(status)
+              .orElseThrow(() -> ApiRequest.badRequest("Invalid check status: '" + status + "'")),
+          output);
     }
-    CheckStatus known =
-        CheckStatus.of(status)
-            .orElseThrow(() -> ApiRequest.badRequest("Invalid check status: '" + status + "'"));
-    heartbeat(request, known, output);
   }
 
   private void heartbeat(ApiRequest request, CheckStatus status, String output) {

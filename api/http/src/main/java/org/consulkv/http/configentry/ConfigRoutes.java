@@ -15,6 +15,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.ConfigJson;
+import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.server.mesh.configentry.ConfigAnswers;
 import org.consulkv.server.mesh.configentry.ConfigEntries;
@@ -64,12 +65,17 @@ public final class ConfigRoutes {
   }
 
   private void put(ApiRequest request) {
-    Fields body = request.decode("Bad request: Request decoding failed: ", ConfigJson::read);
+    request.run(
+        request.decode("Bad request: Request decoding failed: ", body -> readPut(request, body)),
+        written -> request.json(json -> json.writeBoolean(written)));
+  }
+
+  private static ConfigOperations.Put readPut(ApiRequest request, byte[] body)
+      throws JsonDecodeException {
+    Fields fields = ConfigJson.read(body);
     OptionalLong expectedIndex = expectedIndex(request.query().first(Parameter.CAS));
     request.requireDatacenter(); // is reported before an invalid entry
-    request.run(
-        new ConfigOperations.Put(ConfigEntries.parse(body), expectedIndex),
-        written -> request.json(json -> json.writeBoolean(written)));
+    return new ConfigOperations.Put(ConfigEntries.parse(fields), expectedIndex);
   }
 
   private static OptionalLong expectedIndex(String cas) {

@@ -59,7 +59,7 @@ public final class AuthorizeRoutes {
         .at("/v1/agent/connect/authorize")
         .on(
             "POST",
-            Guard.on(Resource.SERVICE, Access.WRITE, request -> field(request, "Target")),
+            Guard.on(Resource.SERVICE, Access.WRITE, request -> connection(request).target()),
             guarded(this::authorize))
         .describe("authorizeConnection", "Authorize a connection", ApiType.CONNECTION_DECISION)
         .documentsBody(ApiType.CONNECTION_REQUEST)
@@ -80,11 +80,12 @@ public final class AuthorizeRoutes {
   }
 
   private void authorize(ApiRequest request) {
-    String target = field(request, "Target");
+    ConnectionRequest connection = connection(request);
+    String target = connection.target();
     if (target.isEmpty()) {
       throw ApiRequest.badRequest("Bad request: Target service must be specified");
     }
-    String source = service(field(request, "ClientCertURI"));
+    String source = service(connection.clientCertUri());
     var authorize = new IntentionReads.Authorize(source, target, byDefault(request));
     reading.read(
         request,
@@ -125,8 +126,14 @@ public final class AuthorizeRoutes {
     }
   }
 
-  private static String field(ApiRequest request, String name) {
+  private static ConnectionRequest connection(ApiRequest request) {
     return request.decode(
-        ConnectRequests.UNDECODABLE, bytes -> JsonObject.of(JsonReader.read(bytes)).text(name));
+        ConnectRequests.UNDECODABLE,
+        bytes -> {
+          JsonObject fields = JsonObject.of(JsonReader.read(bytes));
+          return new ConnectionRequest(fields.text("Target"), fields.text("ClientCertURI"));
+        });
   }
+
+  private record ConnectionRequest(String target, String clientCertUri) {}
 }

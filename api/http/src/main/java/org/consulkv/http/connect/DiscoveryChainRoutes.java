@@ -43,7 +43,10 @@ public final class DiscoveryChainRoutes {
         .onBlockingGet(read, guarded(request -> answer(request, ChainOverrides.NONE)))
         .describe("readDiscoveryChain", "Compile the routes to a service", ApiType.DISCOVERY_CHAIN)
         .takes(Parameter.COMPILE_DC)
-        .on("POST", read, guarded(request -> answer(request, ChainOverrides.parse(request.body()))))
+        .on(
+            "POST",
+            read,
+            guarded(request -> answer(request, request.decode(ChainOverrides::parse))))
         .describe(
             "compileDiscoveryChain",
             "Compile the routes to a service with other settings",

@@ -131,7 +131,7 @@ public final class IntentionRoutes {
     confirm(
         request,
         new IntentionWrites.Put(
-            source(request), destination(request), IntentionBody.exact(request.body())));
+            source(request), destination(request), request.decode(IntentionBody::exact)));
   }
 
   private void delete(ApiRequest request) {
@@ -140,13 +140,13 @@ public final class IntentionRoutes {
 
   private void create(ApiRequest request) {
     request.run(
-        new IntentionWrites.Create(IntentionBody.legacy(request.body())),
+        new IntentionWrites.Create(request.decode(IntentionBody::legacy)),
         id -> sendId(request, id));
   }
 
   private void update(ApiRequest request) {
     var update =
-        new IntentionWrites.Update(request.restText(), IntentionBody.legacy(request.body()));
+        new IntentionWrites.Update(request.restText(), request.decode(IntentionBody::legacy));
     request.run(update, _ -> sendId(request, update.id()));
   }
 

@@ -17,25 +17,25 @@ public final class DefinitionBodyReader {
   /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
   ///   invalid
   public static ServiceDefinition service(ApiRequest request) {
-    ServiceDefinition read =
-        request.decode(
-            bytes -> ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(bytes))));
+    return request.decode(DefinitionBodyReader::readService).withDefaultToken(request.token());
+  }
+
+  private static ServiceDefinition readService(byte[] body) throws JsonDecodeException {
+    ServiceDefinition read = ServiceDefinitionReader.read(JsonObject.of(JsonReader.read(body)));
     refuse(read.fault());
-    return read.withDefaultToken(request.token());
+    return read;
   }
 
   /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
   ///   invalid
   public static CheckDefinition check(ApiRequest request) {
-    CheckDefinition read;
-    boolean badStatus;
-    try {
-      JsonObject fields = JsonObject.of(JsonReader.read(request.body()));
-      read = CheckJson.REQUEST.read(fields);
-      badStatus = CheckJson.hasInvalidStatus(fields);
-    } catch (JsonDecodeException e) {
-      throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
-    }
+    return request.decode(DefinitionBodyReader::readCheck).withDefaultToken(request.token());
+  }
+
+  private static CheckDefinition readCheck(byte[] body) throws JsonDecodeException {
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
+    CheckDefinition read = CheckJson.REQUEST.read(fields);
+    boolean badStatus = CheckJson.hasInvalidStatus(fields);
     if (read.name().isEmpty()) {
       throw ApiRequest.badRequest("Missing check name");
     }
@@ -43,7 +43,7 @@ public final class DefinitionBodyReader {
       throw ApiRequest.badRequest("Bad check status");
     }
     refuse(read.fault().map(fault -> "Invalid check: " + fault));
-    return read.withDefaultId().withDefaultToken(request.token());
+    return read.withDefaultId();
   }
 
   private static void refuse(Optional<String> fault) {

@@ -33,7 +33,6 @@ import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.json.Json;
-import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -290,11 +289,9 @@ public final class QueryRoutes {
 
   /// @param operation gets the id as the body has it, and the query
   private static <T> T body(ApiRequest request, BiFunction<String, PreparedQuery, T> operation) {
-    try {
-      JsonObject body = JsonObject.of(JsonReader.read(request.body()));
+    return request.decode(bytes -> {
+      JsonObject body = JsonObject.of(JsonReader.read(bytes));
       return operation.apply(body.text("ID"), QueryJson.QUERY.read(body));
-    } catch (JsonDecodeException e) {
-      throw ApiRequest.badRequest("Request decode failed: " + e.getMessage());
-    }
+    });
   }
 }

@@ -21,6 +21,7 @@ public final class Api {
   private final Gateway gateway;
   private final Forwarder forwarder;
   private final Authenticator access;
+  private final BodyDecoder bodies;
 
   private final Optional<Capabilities> capabilities;
   private final byte[] commonHeaders;
@@ -31,11 +32,13 @@ public final class Api {
       Gateway gateway,
       Forwarder forwarder,
       Authenticator access,
+      BodyDecoder bodies,
       Optional<Capabilities> capabilities) {
     this.config = config;
     this.gateway = gateway;
     this.forwarder = forwarder;
     this.access = access;
+    this.bodies = bodies;
 
     this.capabilities = capabilities;
     String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
@@ -56,6 +59,10 @@ public final class Api {
 
   public Authenticator access() {
     return access;
+  }
+
+  BodyDecoder bodies() {
+    return bodies;
   }
 
   boolean hasViews() {

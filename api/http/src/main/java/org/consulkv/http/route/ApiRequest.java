@@ -54,6 +54,9 @@ public final class ApiRequest implements Admission {
 
   private boolean usesToken;
 
+  /// Null unless the [BodyDecoder] has passed the body to another thread.
+  @Nullable CompletableFuture<?> decoded;
+
   /// The client's request if this call is one of the reads that its stream consists of.
   private @Nullable ApiRequest streamRequest;
 
@@ -375,35 +378,22 @@ public final class ApiRequest implements Admission {
     return given.isEmpty() ? Headers.token(headers) : given;
   }
 
-  /// Reads a value from the body of a request.
+  /// Reads a value from the body of a request. May run on another thread, while the request waits.
   public interface BodyReader<T> {
     T read(byte[] body) throws JsonDecodeException;
   }
 
-  /// Reads the [#body()]; a malformed one is a bad request.
+  /// Reads the body; a malformed one is a bad request. All calls for a request must have the same
+  /// reader. They precede its effects and waits, because the [BodyDecoder] may start it again.
+  ///
+  /// @throws ApiException as [#rawBody()], or if the body exceeds the [RequestBudget]
   public <T> T decode(BodyReader<T> reader) {
     return decode("Request decode failed: ", reader);
   }
 
   /// @param errorPrefix the beginning of the error about a malformed body
   public <T> T decode(String errorPrefix, BodyReader<T> reader) {
-    try {
-      return reader.read(body());
-    } catch (JsonDecodeException e) {
-      throw badRequest(errorPrefix + e.getMessage());
-    }
-  }
-
-  /// The request's body, to be parsed. The memory for that is reserved until the response is sent.
-  ///
-  /// @throws ApiException as [#rawBody()], or if the body exceeds the [RequestBudget]
-  public byte[] body() {
-    return body("");
-  }
-
-  /// As [#body()], for a route whose limit is the setting `limitName`.
-  public byte[] body(String limitName) {
-    return RequestBudget.body(this, limitName);
+    return api.bodies().decode(this, errorPrefix, reader);
   }
 
   /// The request's body, to be stored as it is.

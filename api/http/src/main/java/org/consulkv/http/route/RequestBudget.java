@@ -19,8 +19,9 @@ import org.consulkv.server.format.json.JsonReader;
 ///
 /// Threading: the request's event loop.
 public final class RequestBudget {
-  /// JSON values in the body of a caller without permissions.
-  private static final int SMALL_VALUES = 4096;
+  /// JSON values in the body of a caller without permissions, and in one that an event loop
+  /// decodes.
+  static final int SMALL_VALUES = 4096;
 
   /// The memory of a parsed JSON value and of the object that an endpoint makes of it.
   private static final int BYTES_PER_VALUE = 256;
@@ -171,10 +172,10 @@ public final class RequestBudget {
     return body;
   }
 
-  /// As [ApiRequest#body(String)].
-  static byte[] body(ApiRequest request, String limitName) {
-    byte[] body = rawBody(request, limitName);
-    int values = JsonReader.countValues(body);
+  /// Reserves the memory for decoding a body, until the response is sent.
+  ///
+  /// @throws ApiException if the caller may not send so many values, or the budget has no room
+  static void reserve(ApiRequest request, int bodyBytes, int values) {
     if (values > SMALL_VALUES && request.api().access().isEnabled()) {
       if (!request.isAuthenticated()) {
         throw new ApiException(
@@ -183,13 +184,12 @@ public final class RequestBudget {
       refuseIf(!request.caller().hasAnyPermission());
     }
     long built = Math.min(values, JsonReader.MAX_VALUES);
-    long bytes = 2L * body.length + built * BYTES_PER_VALUE;
+    long bytes = 2L * bodyBytes + built * BYTES_PER_VALUE;
     CallerId caller =
         request.isAuthenticated() ? request.caller().id() : CallerId.ofAddress(request.clientIp());
     if (!request.exchange().reserve(caller, bytes)) {
       throw new ApiException(
           ErrorKind.OVERLOADED, "too many large requests are in progress, try again later");
     }
-    return body;
   }
 }

@@ -63,21 +63,17 @@ public final class TxnRoutes {
   }
 
   private void put(ApiRequest request) {
-    byte[] body = request.body("txn_max_req_len");
-    TxnCommand transaction;
-    try {
-      transaction =
-          new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations)
-              .read(
-                  JsonReader.read(body, TxnBody.maxValues(body.length)),
-                  request.query().has(Parameter.DETAILS));
-    } catch (JsonDecodeException e) {
-      throw ApiRequest.badRequest("Failed to parse body: " + e.getMessage());
-    }
+    int length = request.rawBody("txn_max_req_len").length;
+    var reader = new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations);
+    boolean details = request.query().has(Parameter.DETAILS);
+    TxnCommand transaction =
+        request.decode(
+            "Failed to parse body: ",
+            body -> reader.read(JsonReader.read(body, TxnBody.maxValues(length)), details));
     if (transaction.readOnly()) {
       read(request, transaction);
     } else {
-      write(request, transaction, body.length);
+      write(request, transaction, length);
     }
   }
 

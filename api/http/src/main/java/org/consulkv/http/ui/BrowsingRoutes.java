@@ -163,7 +163,7 @@ public final class BrowsingRoutes {
 
   private static void checkRules(ApiRequest request) {
     request.run(
-        new RuleReports.Parse(new String(request.body(), UTF_8)),
+        request.decode(rules -> new RuleReports.Parse(new String(rules, UTF_8))),
         parsed -> request.json(json -> RuleReports.Parsed.JSON.write(json, parsed)));
   }
 

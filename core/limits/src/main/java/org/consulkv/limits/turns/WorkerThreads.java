@@ -8,6 +8,10 @@ import java.util.concurrent.TimeUnit;
 /// Threads for long computations. Virtual threads are not preempted, so a few such computations on
 /// them would stall all others.
 public final class WorkerThreads {
+  /// The threads for one kind of long work of requests. Leaves most processors to short requests.
+  public static final int FOR_REQUESTS =
+      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+
   private static final long IDLE_SECONDS = 1;
 
   private WorkerThreads() {}

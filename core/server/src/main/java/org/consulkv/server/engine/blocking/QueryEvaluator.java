@@ -43,10 +43,6 @@ public final class QueryEvaluator {
 
   private static final ScopedValue<RowMeter> ON_EVENT_LOOP = ScopedValue.newInstance();
 
-  /// Leaves most processors to short requests.
-  private static final int THREADS =
-      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
-
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final Executor workers;
@@ -65,7 +61,8 @@ public final class QueryEvaluator {
   /// @param waiting counts the requests that wait for their first evaluation
   public QueryEvaluator(Executor workers, Account waiting) {
     this.workers = workers;
-    turns = Turns.forWork(THREADS, QueueLimits.of(waiting, MAX_WAIT, new Refusal()));
+    turns =
+        Turns.forWork(WorkerThreads.FOR_REQUESTS, QueueLimits.of(waiting, MAX_WAIT, new Refusal()));
   }
 
   /// A full queue has had status 503 since release 1.0.0, which therefore stays.
@@ -82,7 +79,7 @@ public final class QueryEvaluator {
   }
 
   public static Executor newWorkers() {
-    return WorkerThreads.of("query", THREADS);
+    return WorkerThreads.of("query", WorkerThreads.FOR_REQUESTS);
   }
 
   /// A result, and the number of rows that were visited for it.

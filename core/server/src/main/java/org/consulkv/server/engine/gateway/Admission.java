@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /// [Envelope].
 public interface Admission {
   /// Translates the request into operations, or answers it if it concerns only this agent. After a
-  /// denial, it may be called once more with a refreshed token.
+  /// denial, it may be called once more with a refreshed token; so it is after a [Postponement].
   void admitted();
 
   /// Receives the refusal of a stage, or the exception of [#admitted].

@@ -101,6 +101,8 @@ public final class Gateway {
           }
         }
       }
+    } catch (Postponement postponed) {
+      resumeAfter(request, postponed.work);
     } catch (RuntimeException failure) {
       if (!(failure instanceof ApiException error && refreshesToken(request, error))) {
         fail(request, failure);
@@ -270,9 +272,13 @@ public final class Gateway {
     if (future.state() == Future.State.SUCCESS) {
       return true;
     }
+    resumeAfter(request, future);
+    return false;
+  }
+
+  private void resumeAfter(Request request, CompletableFuture<?> future) {
     request.hasWaited = true;
     AsyncErrors.whenDone(future, (_, failure) -> resume(request, failure));
-    return false;
   }
 
   /// Continues a request on its executor.
@@ -296,10 +302,7 @@ public final class Gateway {
   private void fail(Request request, RuntimeException failure) {
     Reservation reservation = ReservationWait.causeOf(failure);
     if (reservation != null) {
-      request.hasWaited = true;
-      AsyncErrors.whenDone(
-          ReservationWait.start(reservation, engine().timers()),
-          (_, timeout) -> resume(request, timeout));
+      resumeAfter(request, ReservationWait.start(reservation, engine().timers()));
       return;
     }
     if (failure instanceof ApiException error && routing.reroutes(request, error, this)) {

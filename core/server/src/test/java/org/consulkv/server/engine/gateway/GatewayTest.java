@@ -159,6 +159,50 @@ class GatewayTest {
   }
 
   @Test
+  void authorizesAPostponedRequestAgain() {
+    var token = new AtomicReference<>(token("a/", Access.WRITE));
+    var work = new CompletableFuture<Boolean>();
+    CompletableFuture<Boolean> answer = postponeUntil(work, Caller.of(token::get, audit));
+    assertThat(answer).isNotDone();
+
+    token.set(token("b/", Access.WRITE));
+    work.complete(true);
+
+    assertThat(answer.exceptionNow()).isInstanceOf(PermissionDeniedException.class);
+  }
+
+  @Test
+  void endsAPostponedRequestAsItsWorkEnds() {
+    var succeeding = new CompletableFuture<Boolean>();
+    var failing = new CompletableFuture<Boolean>();
+    CompletableFuture<Boolean> answered = postponeUntil(succeeding, Caller.SYSTEM);
+    CompletableFuture<Boolean> refused = postponeUntil(failing, Caller.SYSTEM);
+
+    succeeding.complete(true);
+    failing.completeExceptionally(new ApiException(ErrorKind.BAD_REQUEST, "malformed"));
+
+    assertThat(answered).isCompletedWithValue(true);
+    assertThat(refused.exceptionNow()).isInstanceOf(ApiException.class).hasMessage("malformed");
+  }
+
+  private CompletableFuture<Boolean> postponeUntil(CompletableFuture<Boolean> work, Caller caller) {
+    var answer = new CompletableFuture<Boolean>();
+    Runnable endpoint =
+        () -> {
+          if (!work.isDone()) {
+            throw new Postponement(work);
+          }
+          answer.complete(true);
+        };
+    gateway.admit(
+        Envelope.of(caller, Runnable::run)
+            .guardedBy(current -> current.require(Permission.of(Access.WRITE, Key.of("a/1")))),
+        Placement.AGENT,
+        Admission.of(endpoint, answer::completeExceptionally));
+    return answer;
+  }
+
+  @Test
   void deniesAConfigurationEntryWithoutWaitingForALeader() {
     node.log.lead(false);
     var put =

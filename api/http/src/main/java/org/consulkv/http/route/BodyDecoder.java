@@ -1,0 +1,65 @@
+package org.consulkv.http.route;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.consulkv.http.route.ApiRequest.BodyReader;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.gateway.Postponement;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonReader;
+
+/// Decodes the bodies of requests. One with more than [RequestBudget#SMALL_VALUES] can take a
+/// second, so it waits for the turn of its caller on another thread. Its request then starts again,
+/// and finds the result (ADR 0702).
+///
+/// Threading: thread-safe; called on the event loop of each request.
+public final class BodyDecoder {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  private final Executor workers;
+  private final Turns turns;
+
+  /// @param workers with [WorkerThreads#FOR_REQUESTS] threads
+  /// @param waiting counts the bodies that wait
+  public BodyDecoder(Executor workers, Account waiting) {
+    this.workers = workers;
+    turns =
+        Turns.forWork(
+            WorkerThreads.FOR_REQUESTS,
+            QueueLimits.of(waiting, MAX_WAIT, Overload.of("large requests")));
+  }
+
+  /// @throws Postponement if the body is decoded on another thread
+  @SuppressWarnings("unchecked") // a request has one reader
+  <T> T decode(ApiRequest request, String errorPrefix, BodyReader<T> reader) {
+    if (request.decoded != null) {
+      return (T) request.decoded.resultNow();
+    }
+    byte[] body = request.rawBody();
+    int values = JsonReader.countValues(body);
+    RequestBudget.reserve(request, body.length, values);
+    if (values <= RequestBudget.SMALL_VALUES) {
+      return read(body, errorPrefix, reader);
+    }
+    request.decoded =
+        turns.run(
+            request.callerId(),
+            1,
+            body.length,
+            () -> CompletableFuture.supplyAsync(() -> read(body, errorPrefix, reader), workers));
+    throw new Postponement(request.decoded);
+  }
+
+  private static <T> T read(byte[] body, String errorPrefix, BodyReader<T> reader) {
+    try {
+      return reader.read(body);
+    } catch (JsonDecodeException e) {
+      throw ApiRequest.badRequest(errorPrefix + e.getMessage());
+    }
+  }
+}
