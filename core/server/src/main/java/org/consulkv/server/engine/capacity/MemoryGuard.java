@@ -85,7 +85,7 @@ public final class MemoryGuard {
 
   private void admit(MemoryDemand demand, long bytes) {
     String smallest = name;
-    long capacity = own.measure();
+    long capacity = own.measure(pendingBytes.get() + bytes);
     for (Map.Entry<String, Long> other : others.entrySet()) {
       if (other.getValue() < capacity) {
         capacity = other.getValue();

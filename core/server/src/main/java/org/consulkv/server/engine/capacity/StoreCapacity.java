@@ -79,11 +79,17 @@ public final class StoreCapacity {
 
   /// Returns the capacity in bytes, measured again if the state is large. Runs a garbage collection
   /// if other objects seem to leave no room and this was not confirmed recently.
-  public synchronized long measure() {
+  public long measure() {
+    return measure(0);
+  }
+
+  /// As [#measure()], to decide whether `addedBytes` fit beside the rows. So a large write is not
+  /// refused because of objects that were in memory only during the last collection.
+  synchronized long measure(long addedBytes) {
     long rows = rowBytes.getAsLong();
     if (rows >= heap.maxBytes() / SMALL) {
       observe(rows);
-      if (other > leastOther && rows >= known() / 100 * DOUBTFUL) {
+      if (other > leastOther && rows + addedBytes >= known() / 100 * DOUBTFUL) {
         collectIfDue(rows);
       } else {
         collectionInterval = COLLECTION_INTERVAL;

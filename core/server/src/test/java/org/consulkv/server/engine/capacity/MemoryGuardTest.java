@@ -93,6 +93,38 @@ class MemoryGuardTest {
   }
 
   @Test
+  void admitsALargeWriteWhenWhatCrowdedTheHeapIsGone() {
+    crowdTheHeapDuringACollection();
+    heap.otherBytes = 100L * MIB;
+
+    admit(set(), 100 * MIB);
+  }
+
+  @Test
+  void admitsAWriteBesideAPendingOneWhenWhatCrowdedTheHeapIsGone() {
+    crowdTheHeapDuringACollection();
+    heap.otherBytes = 100L * MIB;
+    guard.reserve(100L * MIB, new CompletableFuture<Void>());
+
+    admit(set(), 10);
+  }
+
+  @Test
+  void refusesALargeWriteWhileTheHeapStaysCrowded() {
+    crowdTheHeapDuringACollection();
+
+    refuses(() -> admit(set(), 100 * MIB), "node1");
+  }
+
+  /// Leaves a capacity of 400 MB, of which the rows use 300.
+  private void crowdTheHeapDuringACollection() {
+    rows = 300L * MIB;
+    guard.capacity().measure();
+    heap.otherBytes = 400L * MIB;
+    heap.collect();
+  }
+
+  @Test
   void countsCommandsThatAreNotAppliedYet() {
     rows = 500L * MIB;
     var outcome = new CompletableFuture<Void>();
