@@ -43,6 +43,7 @@ final class OperationCounter implements AutoCloseable {
   /// Threads of the JVM and of the measurement, by the first 15 characters of their names.
   private static final Pattern IGNORED_THREAD =
       Pattern.compile("C1 Compiler.*|VM .*|" + AllocationProbe.THREAD);
+  private static final int CHANGE_ATTEMPTS = 5;
 
   private final List<ServerProcess> agents;
   private final List<SocketChannel> probes = new ArrayList<>();
@@ -65,8 +66,22 @@ final class OperationCounter implements AutoCloseable {
     for (ServerProcess agent : agents) {
       String pid = Long.toString(agent.pid());
       probes.add(SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve(pid + ".sock"))));
-      Programs.run(directory, List.of("taskset", "--all-tasks", "-cp", processor, pid));
-      Programs.run(directory, List.of("chrt", "--all-tasks", "--batch", "-p", "0", pid));
+      changeAllThreads(directory, List.of("taskset", "--all-tasks", "-cp", processor, pid));
+      changeAllThreads(directory, List.of("chrt", "--all-tasks", "--batch", "-p", "0", pid));
+    }
+  }
+
+  /// These programs fail if a thread ends before they reach it, so they get further attempts.
+  private static void changeAllThreads(Path directory, List<String> command) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Programs.run(directory, command);
+        return;
+      } catch (IOException e) {
+        if (attempt == CHANGE_ATTEMPTS) {
+          throw e;
+        }
+      }
     }
   }
 
