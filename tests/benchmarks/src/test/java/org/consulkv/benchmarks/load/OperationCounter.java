@@ -43,6 +43,7 @@ final class OperationCounter implements AutoCloseable {
   /// Threads of the JVM and of the measurement, by the first 15 characters of their names.
   private static final Pattern IGNORED_THREAD =
       Pattern.compile("C1 Compiler.*|VM .*|" + AllocationProbe.THREAD);
+
   private static final int CHANGE_ATTEMPTS = 5;
 
   private final List<ServerProcess> agents;
