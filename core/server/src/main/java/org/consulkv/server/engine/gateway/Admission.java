@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 /// Threading: called on the thread that started the request, or later on the executor of its
 /// [Envelope].
 public interface Admission {
-  /// Translates the request into operations, or answers it if it concerns only this agent. After a
-  /// denial, it may be called once more with a refreshed token; so it is after a [Postponement].
+  /// Translates the request into operations, or answers it if it concerns only this agent. It may
+  /// be called again: after a denial, with a refreshed token, and after a [Postponement].
   void admitted();
 
   /// Receives the refusal of a stage, or the exception of [#admitted].
