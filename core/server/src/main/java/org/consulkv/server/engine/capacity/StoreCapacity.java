@@ -61,6 +61,7 @@ public final class StoreCapacity {
   private boolean collected;
   private long collectedNanos;
   private long collectedRows;
+  private long collectedCapacity;
   private Duration collectionInterval = COLLECTION_INTERVAL;
   private boolean warned;
 
@@ -91,7 +92,7 @@ public final class StoreCapacity {
       observe(rows);
       if (other > leastOther && rows + addedBytes >= known() / 100 * DOUBTFUL) {
         collectIfDue(rows);
-      } else {
+      } else if (differsFrom(collectedCapacity)) {
         collectionInterval = COLLECTION_INTERVAL;
       }
     }
@@ -138,12 +139,17 @@ public final class StoreCapacity {
     collectedRows = rows;
     rowsBefore = rows;
     observe(rows);
-    boolean capacityChanged = Math.abs(known() - before) > heap.maxBytes() / 100;
+    collectedCapacity = known();
     Duration longer = Durations.multiply(collectionInterval, 2);
     collectionInterval =
-        capacityChanged
+        differsFrom(before)
             ? COLLECTION_INTERVAL
             : longer.compareTo(COLLECTION_INTERVAL_MAX) < 0 ? longer : COLLECTION_INTERVAL_MAX;
+  }
+
+  /// Whether the capacity differs from `earlier` by more than one percent of the heap.
+  private boolean differsFrom(long earlier) {
+    return Math.abs(known() - earlier) > heap.maxBytes() / 100;
   }
 
   private void warn(long rows) {

@@ -78,6 +78,27 @@ class StoreCapacityTest {
   }
 
   @Test
+  void collectsTheHeapEverMoreRarelyWhileALargeWriteIsRepeated() {
+    crowd(300, 310);
+    repeatALargeWriteForAnHour();
+
+    assertThat(heap.collections).isBetween(3, 9);
+  }
+
+  @Test
+  void confirmsANewReductionAlthoughTheLastOneWasConfirmedOften() {
+    crowd(300, 310);
+    repeatALargeWriteForAnHour();
+    heap.otherBytes = 400 * MIB;
+    heap.collect();
+    heap.otherBytes = 310 * MIB;
+    capacity.measure();
+    time.advance(Duration.ofSeconds(30));
+
+    assertThat(capacity.measure(150 * MIB) / MIB).isEqualTo(800 - 310);
+  }
+
+  @Test
   void learnsNothingFromACollectionOfUnknownAge() {
     heap.otherBytes = 400 * MIB;
     heap.collect();
@@ -104,6 +125,15 @@ class StoreCapacityTest {
     capacity.measure();
     heap.otherBytes = otherMib * MIB;
     heap.collect();
+  }
+
+  /// The capacity is also measured between the writes, as for the reports of a server.
+  private void repeatALargeWriteForAnHour() {
+    for (int second = 0; second < 3600; second++) {
+      capacity.measure(200 * MIB);
+      capacity.measure();
+      time.advance(Duration.ofSeconds(1));
+    }
   }
 
   private void measureForAnHour() {
