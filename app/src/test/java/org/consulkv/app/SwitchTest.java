@@ -167,8 +167,11 @@ class SwitchTest {
     try (var own = new TestAgent(false, settings)) {
       ConsulAgent theirs = clients.getLast();
       await(() -> theirs.get("/v1/health/node/own-client"), ".*passing.*");
-      await(() -> own.put("/v1/event/fire/from-ours" + token, "a"), "200 .*");
       await(() -> theirs.put("/v1/event/fire/from-theirs", "b"), "200 .*");
+      // This sets the clock of the new agent. The member through which it joined may have missed an
+      // event, and a member ignores events with a time from before it joined.
+      await(() -> own.get("/v1/event/list" + token), ".*from-theirs.*");
+      await(() -> own.put("/v1/event/fire/from-ours" + token, "a"), "200 .*");
       await(() -> theirs.get("/v1/event/list"), "(?=.*from-ours).*from-theirs.*");
       await(() -> own.get("/v1/event/list" + token), "(?=.*from-ours).*from-theirs.*");
       await(() -> own.get("/v1/operator/keyring" + token), ".*\":7},.*\"NumNodes\":7.*");
