@@ -97,13 +97,16 @@ class AgentOnBehalfTest {
   @Test
   void neitherReplacesNorRemovesACheckThatOnlyTheCatalogHas() {
     String external = "{'Node':'node1','SkipNodeUpdate':true,'Check':{'Name':'external'}}";
-    assertThat(put(ROOT, "/v1/catalog/register", external)).startsWith("200");
-    String before = get("/v1/health/node/node1");
+    // A full sync removes such a check with the agent's token, and one is due in the first second.
+    secured.agent.withoutTimers(() -> {
+      assertThat(put(ROOT, "/v1/catalog/register", external)).startsWith("200");
+      String before = get("/v1/health/node/node1");
 
-    assertThat(put(app, CHECK, check("external"))).startsWith("200");
-    assertThat(get("/v1/health/node/node1")).isEqualTo(before);
-    assertThat(put(app, "/v1/agent/check/deregister/external", "")).startsWith("200");
-    assertThat(get("/v1/health/node/node1")).isEqualTo(before);
+      assertThat(put(app, CHECK, check("external"))).startsWith("200");
+      assertThat(get("/v1/health/node/node1")).isEqualTo(before);
+      assertThat(put(app, "/v1/agent/check/deregister/external", "")).startsWith("200");
+      assertThat(get("/v1/health/node/node1")).isEqualTo(before);
+    });
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -137,6 +138,25 @@ final class TestAgent implements AutoCloseable {
   void awaitRegistered() {
     String checks = "/v1/health/node/" + agent.config().node().name();
     Await.until(() -> get(checks).matches("(?s).*serfHealth[^}]*passing.*"));
+  }
+
+  /// Runs `steps` while the agent starts no scheduled task, such as a full sync.
+  void withoutTimers(Runnable steps) {
+    var held = new CompletableFuture<Boolean>();
+    var released = new CompletableFuture<Boolean>();
+    timers.after(
+        Duration.ZERO,
+        () -> {
+          held.complete(true);
+          released.join();
+        });
+    try {
+      held.join();
+      agent.synced().join();
+      steps.run();
+    } finally {
+      released.complete(true);
+    }
   }
 
   Client client() {
