@@ -1,6 +1,7 @@
 package org.consulkv.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.nCopies;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +31,23 @@ class BodyDecoderTest {
     return IntStream.range(0, count).mapToObj(i -> "\"n" + i + "\":{}").collect(joining(","));
   }
 
+  private static String numbers(int count, int digits) {
+    return String.join(",", nCopies(count, "9".repeat(digits)));
+  }
+
   /// The test itself makes three copies of the request. A tree of the body takes more than ten.
+  private static void assertIsNotParsedOnTheEventLoop(String request) throws IOException {
+    var direct = new DirectApi();
+    byte[] unfinished = request.getBytes(UTF_8);
+    direct.send(unfinished); // loads the classes
+
+    long before = THREADS.getCurrentThreadAllocatedBytes();
+    direct.send(unfinished);
+
+    assertThat(THREADS.getCurrentThreadAllocatedBytes() - before)
+        .isLessThan(5L * unfinished.length);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -44,15 +61,25 @@ class BodyDecoderTest {
         "POST connect/intentions"
       })
   void theEventLoopBuildsNothingOfABodyWithManyValues(String route) throws IOException {
-    var direct = new DirectApi();
-    byte[] unfinished = (route + " {" + fields(30_000)).getBytes(UTF_8);
-    direct.send(unfinished); // loads the classes
+    assertIsNotParsedOnTheEventLoop(route + " {" + fields(30_000));
+  }
 
-    long before = THREADS.getCurrentThreadAllocatedBytes();
-    direct.send(unfinished);
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT config", "PUT catalog/register"})
+  void theEventLoopConvertsNoNumberOfABodyWithManyDigits(String route) throws IOException {
+    assertIsNotParsedOnTheEventLoop(route + " {\"n\":[" + numbers(300, 999));
+  }
 
-    assertThat(THREADS.getCurrentThreadAllocatedBytes() - before)
-        .isLessThan(5L * unfinished.length);
+  @Test
+  void storesAnEntryWithManyDigits() {
+    String entry =
+        "{\"Kind\":\"proxy-defaults\",\"Name\":\"global\",\"Config\":{\"n\":["
+            + numbers(1_000, 100)
+            + ",7]}}";
+
+    assertThat(api.send(ROOT, "PUT", "/v1/config", entry).text()).startsWith("true");
+    assertThat(api.send(ROOT, "GET", "/v1/config/proxy-defaults/global", "").text())
+        .containsIgnoringWhitespaces(",7]");
   }
 
   @Test

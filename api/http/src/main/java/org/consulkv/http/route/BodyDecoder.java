@@ -13,13 +13,16 @@ import org.consulkv.server.engine.gateway.Postponement;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
-/// Decodes the bodies of requests. One with more than [RequestBudget#SMALL_VALUES] can take a
-/// second, so it waits for the turn of its caller on another thread. Its request then starts again,
-/// and finds the result (ADR 0702).
+/// Decodes the bodies of requests. One with more than [RequestBudget#SMALL_VALUES] or
+/// [#SMALL_DIGITS] can take a second, so it waits for the turn of its caller on another thread. Its
+/// request then starts again, and finds the result (ADR 0702).
 ///
 /// Threading: thread-safe; called on the event loop of each request.
 public final class BodyDecoder {
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  /// Digits in all numbers of a body that an event loop decodes.
+  private static final int SMALL_DIGITS = 65_536;
 
   private final Executor workers;
   private final Turns turns;
@@ -43,7 +46,7 @@ public final class BodyDecoder {
     byte[] body = request.rawBody();
     int values = JsonReader.countValues(body);
     RequestBudget.reserve(request, body.length, values);
-    if (values <= RequestBudget.SMALL_VALUES) {
+    if (values <= RequestBudget.SMALL_VALUES && !hasManyDigits(body)) {
       return read(body, errorPrefix, reader);
     }
     request.decoded =
@@ -53,6 +56,10 @@ public final class BodyDecoder {
             body.length,
             () -> CompletableFuture.supplyAsync(() -> read(body, errorPrefix, reader), workers));
     throw new Postponement(request.decoded);
+  }
+
+  private static boolean hasManyDigits(byte[] body) {
+    return body.length > SMALL_DIGITS && JsonReader.countDigits(body) > SMALL_DIGITS;
   }
 
   private static <T> T read(byte[] body, String errorPrefix, BodyReader<T> reader) {

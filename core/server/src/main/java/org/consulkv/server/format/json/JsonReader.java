@@ -47,6 +47,19 @@ public final class JsonReader {
     return count;
   }
 
+  /// Counts the digits of all numbers in a body. Converting a number takes quadratic time.
+  public static int countDigits(byte[] body) {
+    int count = 0;
+    for (int i = 0; i < body.length; i++) {
+      if (body[i] == '"') {
+        i = closingQuote(body, i + 1);
+      } else if (body[i] >= '0' && body[i] <= '9') {
+        count++;
+      }
+    }
+    return count;
+  }
+
   /// The length of the body if the string does not end.
   private static int closingQuote(byte[] body, int start) {
     boolean escaped = false;

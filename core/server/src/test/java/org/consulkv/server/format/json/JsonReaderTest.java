@@ -30,6 +30,13 @@ class JsonReaderTest {
   }
 
   @Test
+  void countsOnlyTheDigitsOfNumbers() {
+    byte[] body = "{\"1\":[\"2\\\"3\",-90.5e+7,8],\"4".getBytes(UTF_8);
+
+    assertThat(JsonReader.countDigits(body)).isEqualTo(5);
+  }
+
+  @Test
   void refusesEveryTruncatedDocument() {
     for (int length = 0; length < ALL_KINDS.length(); length++) {
       String start = ALL_KINDS.substring(0, length);
