@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ class GreedyTokenTest {
   private static final Set<String> COSTLY_KINDS = Set.of("long query", "costly write", "sync");
 
   private static final int TREE_KEYS = 2_000;
-  private static final String LARGE_VALUE = "x".repeat(400_000);
+  private static final BodyPublisher LARGE_VALUE = Traffic.body("x".repeat(400_000));
   private static final String LONG_QUERY = "kv/load/?recurse";
 
   private final List<Socket> stalled = new ArrayList<>();
@@ -154,7 +155,8 @@ class GreedyTokenTest {
   /// Uses about 190 connections; by default, an address may have 200.
   private static void flood(Traffic greedy, String name) {
     String prefix = "greedy/" + name;
-    String transaction = json(128, i -> operation("set", prefix + "/txn/" + i, ""));
+    BodyPublisher transaction =
+        Traffic.body(json(128, i -> operation("set", prefix + "/txn/" + i, "")));
     greedy.repeat(8, i -> syncAndDelete(greedy, prefix + "/tree" + i + "/"));
     greedy.repeat(
         30, _ -> greedy.send("rollback", "PUT", "kv-rollback/" + prefix + "/?recurse&at=1s", ""));

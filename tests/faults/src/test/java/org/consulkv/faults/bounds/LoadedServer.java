@@ -48,7 +48,7 @@ final class LoadedServer implements AutoCloseable {
                 .secured(true)
                 .with("kv_history", "{ enabled = true }")
                 .with("telemetry", "{ prometheus_retention_time = \"1h\" }")
-                .withJavaOptions("-Xmx256m"));
+                .withJavaOptions("-Xmx" + System.getProperty("faults.heap", "256m")));
     saved = folder.resolve("saved");
     try {
       node.start().awaitRegistered();

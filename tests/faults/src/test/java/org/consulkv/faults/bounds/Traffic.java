@@ -1,9 +1,13 @@
 package org.consulkv.faults.bounds;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -64,14 +68,30 @@ final class Traffic implements AutoCloseable {
     var _ = send(kind, "GET", path, "");
   }
 
-  /// @param body in which single quotes stand for double ones
-  /// @return the body of a successful response to a write; otherwise empty
-  String send(String kind, String method, String path, String body) {
+  /// Encodes a body that any number of requests can share. [BodyPublishers#ofString] keeps a copy
+  /// for each request, and the pauses to collect those of a flood would be measured as waits.
+  ///
+  /// @param text in which single quotes stand for double ones
+  static BodyPublisher body(String text) {
+    byte[] bytes = text.replace('\'', '"').getBytes(UTF_8);
+    return bytes.length == 0
+        ? BodyPublishers.noBody()
+        : BodyPublishers.fromPublisher(
+            BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(bytes)), bytes.length);
+  }
+
+  /// Sends a text as its [#body].
+  String send(String kind, String method, String path, String text) {
+    return send(kind, method, path, body(text));
+  }
+
+  /// Returns the body of a successful response to a write; otherwise an empty text.
+  String send(String kind, String method, String path, BodyPublisher body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(base + path))
             .header("X-Consul-Token", token)
             .timeout(Duration.ofMinutes(1))
-            .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
+            .method(method, body)
             .build();
     long startNanos = System.nanoTime();
     try {
