@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryPlan;
@@ -22,6 +23,9 @@ final class CallMemory {
   static final CallMemory PROCESS = new CallMemory(MemoryPlan.PROCESS.openRequests());
 
   static final String EXHAUSTED = "the open calls of this agent use too much memory";
+
+  /// Does not grow with the heap, because it limits a delay.
+  static final int CONGESTED_BYTES = 512 << 10;
 
   private final Account account;
   private final Set<Connection> connections = new LinkedHashSet<>();
@@ -48,6 +52,7 @@ final class CallMemory {
   final class Connection {
     private final CallerId host;
     private final Runnable close;
+    private final AtomicLong unsentBytes = new AtomicLong();
     private long bytes;
 
     private Connection(CallerId host, Runnable close) {
@@ -83,6 +88,20 @@ final class CallMemory {
       }
     }
 
+    /// Like [#reserve], for a response until [#releaseResponse].
+    boolean reserveResponse(long length) {
+      if (!reserve(length)) {
+        return false;
+      }
+      unsentBytes.addAndGet(length);
+      return true;
+    }
+
+    void releaseResponse(long length) {
+      unsentBytes.addAndGet(-length);
+      release(length);
+    }
+
     /// The number of connections from the same address that have open calls; at least 1.
     int connectionsOfHost() {
       synchronized (CallMemory.this) {
@@ -111,6 +130,11 @@ final class CallMemory {
             end();
           }
         }
+      }
+
+      @Override
+      public boolean isCongested() {
+        return unsentBytes.get() > CONGESTED_BYTES;
       }
 
       void end() {

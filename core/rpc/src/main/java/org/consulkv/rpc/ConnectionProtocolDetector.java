@@ -162,14 +162,16 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
       limitLifetime(context.channel());
     }
     switch (kind) {
-      case Frame.CALLS ->
-          serve(
-              context,
-              new CallDecoder(
-                  HEADER_BYTES + (anonymous ? ANONYMOUS_REQUEST_BYTES : limits.messageBytes()),
-                  method -> methods.maxRequestBytes(caller, method)),
-              new CallFrameCodec(),
-              new ServerCallHandler(methods, limits, caller, peer, CallMemory.PROCESS));
+      case Frame.CALLS -> {
+        OutputPacer.addIfEncrypted(context.pipeline());
+        serve(
+            context,
+            new CallDecoder(
+                HEADER_BYTES + (anonymous ? ANONYMOUS_REQUEST_BYTES : limits.messageBytes()),
+                method -> methods.maxRequestBytes(caller, method)),
+            new CallFrameCodec(),
+            new ServerCallHandler(methods, limits, caller, peer, CallMemory.PROCESS));
+      }
       case Frame.STREAM ->
           serveOnStreamLoop(
               context,

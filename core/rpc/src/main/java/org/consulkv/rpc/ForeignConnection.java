@@ -94,6 +94,7 @@ public final class ForeignConnection {
 
   /// Limits the time for which the handlers that are added next can occupy the event loop.
   public void takeTurns() {
+    OutputPacer.addIfEncrypted(pipeline);
     pipeline.addLast(new InputPacer());
   }
 

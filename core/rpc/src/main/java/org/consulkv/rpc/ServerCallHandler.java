@@ -356,7 +356,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                   call,
                   new RpcException(
                       Reason.REFUSED, "the response exceeds the maximum message length")));
-    } else if (counted != null && !counted.reserve(length)) {
+    } else if (counted != null && !counted.reserveResponse(length)) {
       onEventLoop(
           context,
           () ->
@@ -384,7 +384,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       ChannelHandlerContext context, int length, CallMemory.@Nullable Connection counted) {
     ChannelPromise written = closingOnFailure(context);
     if (counted != null) {
-      var _ = written.addListener(_ -> counted.release(length));
+      var _ = written.addListener(_ -> counted.releaseResponse(length));
     }
     if (length > MemoryBudget.SMALL_BYTES) {
       var charge = OutputBudget.PROCESS.charge(length, OutputBudget.Shared.NONE);

@@ -18,8 +18,10 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -79,6 +81,26 @@ class RpcTlsTest {
   void connectsIfBothCertificatesAreTrusted() throws Exception {
     assertThat(echo(new RpcTls(member, true, true, DC1))).isEqualTo("hello");
     assertThat(stream(new RpcTls(member, true, true, DC1))).isEqualTo("hello");
+  }
+
+  @Test
+  void deliversLongAndShortResponsesUnchanged() throws Exception {
+    var tls = new RpcTls(member, true, true, DC1);
+    var random = new Random(1);
+    List<CompletableFuture<Boolean>> unchanged = new ArrayList<>();
+    try (var client = RpcConnections.start("test", () -> Optional.of(tls), LONG_TIMEOUT)) {
+      for (int i = 0; i < 20; i++) {
+        byte[] content = new byte[random.nextInt(i % 2 == 0 ? 8 * OutputPacer.PIECE_BYTES : 100)];
+        random.nextBytes(content);
+        Bytes sent = Bytes.owning(content);
+        unchanged.add(
+            client
+                .call(server.address(), "echo", sent, Duration.ofSeconds(20))
+                .thenApply(sent::equals));
+      }
+
+      assertThat(unchanged).allMatch(CompletableFuture::join);
+    }
   }
 
   @Test

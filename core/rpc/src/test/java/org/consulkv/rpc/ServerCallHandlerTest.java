@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -105,6 +108,35 @@ class ServerCallHandlerTest {
 
     assertThat(executed).containsExactly("first", "room again");
     connection.finishAndReleaseAll();
+  }
+
+  @Test
+  void reportsCongestionUntilTheResponsesAreSent() {
+    List<CallAllowance> calls = new ArrayList<>();
+    List<ChannelPromise> unsent = new ArrayList<>();
+    RpcHandler write =
+        _ -> {
+          calls.add(CallAllowance.current());
+          return CompletableFuture.completedFuture(
+              Bytes.owning(new byte[CallMemory.CONGESTED_BYTES / 2 + 1]));
+        };
+    var slowSocket =
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void write(ChannelHandlerContext context, Object message, ChannelPromise sent) {
+            unsent.add(sent);
+          }
+        };
+    var connection = new EmbeddedChannel(slowSocket, serving(CallerRole.AGENT, write));
+
+    connection.writeInbound(new CallMessage.Request(1, "write", Bytes.EMPTY));
+    assertThat(calls.getFirst().isCongested()).isFalse();
+
+    connection.writeInbound(new CallMessage.Request(2, "write", Bytes.EMPTY));
+    assertThat(calls.getFirst().isCongested()).isTrue();
+
+    unsent.forEach(ChannelPromise::trySuccess);
+    assertThat(calls.getFirst().isCongested()).isFalse();
   }
 
   @Test

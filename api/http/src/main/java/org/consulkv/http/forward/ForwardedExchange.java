@@ -20,6 +20,7 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.node.router.ReadYourWrites;
+import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -42,6 +43,7 @@ final class ForwardedExchange implements Exchange {
 
   private final ForwardedRequest request;
   private final RpcPeer peer = RpcPeer.current();
+  private final CallAllowance allowance = CallAllowance.current();
   private final EventLoop loop;
   private final ReadYourWrites readYourWrites;
   private final RequestGate gate;
@@ -164,10 +166,12 @@ final class ForwardedExchange implements Exchange {
   }
 
   /// Each message is a copy, and any number can be queued. Streams are fewer and share their body.
-  private static boolean isTooCostlyAsMessage(Response reply) {
+  /// They also have their own connections, so they do not delay the agent's other clients.
+  private boolean isTooCostlyAsMessage(Response reply) {
     return (reply.isLong() || reply.bodyLength() > HttpLimits.PIECE_BYTES)
         && !reply.reportsWrite()
-        && OutputBudget.PROCESS.isExceeded();
+        && (OutputBudget.PROCESS.isExceeded()
+            || (request.acceptsStream() && allowance.isCongested()));
   }
 
   /// Sends a long response in one message: for caches, and after a write, which must not be

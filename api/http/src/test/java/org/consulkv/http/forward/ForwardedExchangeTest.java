@@ -1,5 +1,6 @@
 package org.consulkv.http.forward;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.DefaultEventLoop;
@@ -11,11 +12,14 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.ResponseSettings;
 import org.consulkv.node.router.ReadYourWrites;
+import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ForwardedExchangeTest {
   private final DefaultEventLoop loop = new DefaultEventLoop();
@@ -29,22 +33,8 @@ class ForwardedExchangeTest {
   /// agent.
   @Test
   void refusesRequestsThatNeedAStream() {
-    var settings = new ResponseSettings(false, "", Duration.ZERO);
-    var request =
-        new ForwardedRequest(
-            "PUT",
-            "/v1/snapshot",
-            List.of(),
-            Bytes.EMPTY,
-            0,
-            new RequestOrigin("n1", "", settings, false, 1, "dc1"),
-            false);
-    var exchange =
-        new ForwardedExchange(
-            request,
-            loop,
-            new ReadYourWrites(Optional.empty(), new VirtualTime()),
-            RequestGate.opened());
+    ForwardedExchange exchange = exchange("PUT", "/v1/snapshot", false);
+
     assertThatThrownBy(exchange::bodyStream).isInstanceOf(ApiException.class);
     assertThatThrownBy(() -> exchange.stream(Response.text(200, "")))
         .isInstanceOf(ApiException.class);
@@ -57,5 +47,43 @@ class ForwardedExchangeTest {
 
     assertThatThrownBy(() -> ForwardedExchange.address(origin))
         .hasMessageContaining("malformed address");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      useHeadersInDisplayName = true,
+      textBlock =
+          """
+          congested, method, accepts a stream, length, streamed
+          true,      GET,    true,             100000, true
+          false,     GET,    true,             100000, false
+          true,      PUT,    true,             100000, false
+          true,      GET,    false,            100000, false
+          true,      GET,    true,             1000,   false
+          """)
+  void keepsLongReadsOffACongestedConnection(
+      boolean congested, String method, boolean acceptsStream, int length, boolean streamed) {
+    ForwardedExchange exchange =
+        ScopedValue.where(CallAllowance.CURRENT, new Connection(congested))
+            .call(() -> exchange(method, "/v1/kv/a", acceptsStream));
+
+    exchange.send(Response.of(200).reportsWrite(method.equals("PUT")).body(new byte[length]));
+
+    assertThat(ForwardedResponse.decode(exchange.answer().join()).isLong()).isEqualTo(streamed);
+  }
+
+  private record Connection(boolean isCongested) implements CallAllowance {
+    @Override
+    public void reserve(long bytes) {}
+  }
+
+  private ForwardedExchange exchange(String method, String target, boolean acceptsStream) {
+    var settings = new ResponseSettings(false, "", Duration.ZERO);
+    var origin = new RequestOrigin("n1", "", settings, false, 1, "dc1");
+    return new ForwardedExchange(
+        new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin, acceptsStream),
+        loop,
+        new ReadYourWrites(Optional.empty(), new VirtualTime()),
+        RequestGate.opened());
   }
 }

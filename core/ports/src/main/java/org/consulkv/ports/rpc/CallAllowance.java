@@ -19,4 +19,10 @@ public interface CallAllowance {
   ///
   /// @throws RpcException if there is no room
   void reserve(long bytes);
+
+  /// Whether the call's connection has so many unsent bytes that a further long response should
+  /// take another way. All responses on a connection wait for those before them.
+  default boolean isCongested() {
+    return false;
+  }
 }
