@@ -180,7 +180,7 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<CaClient.Signed> run(Context context) {
-      return blocking(() -> authority.signIntermediate(keyType, publicKey));
+      return blocking(() -> authority.signIntermediate(context.caller().id(), keyType, publicKey));
     }
   }
 

@@ -185,16 +185,9 @@ public final class ServiceAuthority {
   /// Signs the certificate of a service, within the rate limits.
   public Signed signLeaf(CallerId caller, String service, Bytes publicKey) {
     ServiceCa ca = getOrCreate();
-    CaSettings settings = new CaSettings(ca.config());
     String uri = SpiffeIds.ofService(ca.trustDomain(), local.datacenter(), service);
-    limiter.acquire(caller, settings, clock.nanos());
-    try {
-      return sign(ca, leaf(ca, uri, List.of(), List.of()), decode("ec", publicKey));
-    } catch (GeneralSecurityException e) {
-      throw failed(e);
-    } finally {
-      limiter.release(caller);
-    }
+    return withinLimits(
+        caller, ca, () -> sign(ca, leaf(ca, uri, List.of(), List.of()), decode("ec", publicKey)));
   }
 
   /// Signs the request of an agent of Consul, within the same rate limits.
@@ -203,17 +196,16 @@ public final class ServiceAuthority {
   public IssuedLeaf signRequest(CallerId caller, LeafRequest request, String domain) {
     ServiceCa ca = getOrCreate();
     String uri = request.uri(ca.trustDomain(), local.datacenter());
-    Signed signed;
-    limiter.acquire(caller, new CaSettings(ca.config()), clock.nanos());
-    try {
-      PublicKey key = request.request().verifiedKey();
-      List<String> names = request.dnsNames(local.datacenter(), domain, isGateway(request.name()));
-      signed = sign(ca, leaf(ca, uri, names, request.addresses()), key);
-    } catch (GeneralSecurityException e) {
-      throw failed(e);
-    } finally {
-      limiter.release(caller);
-    }
+    Signed signed =
+        withinLimits(
+            caller,
+            ca,
+            () -> {
+              PublicKey key = request.request().verifiedKey();
+              List<String> names =
+                  request.dnsNames(local.datacenter(), domain, isGateway(request.name()));
+              return sign(ca, leaf(ca, uri, names, request.addresses()), key);
+            });
     // The agent passes a renewed certificate to its proxies only if it has a higher index, also
     // after a move from or to Consul's servers. So each takes one of the log, as it does there.
     Outcome _ = await(local.writes().proposeAsLeader(new CoordinateCommand.Update(List.of())));
@@ -263,31 +255,42 @@ public final class ServiceAuthority {
     }
   }
 
-  /// Signs the certificate of a secondary datacenter.
-  public Signed signIntermediate(String keyType, Bytes publicKey) {
+  /// Signs the certificate of a secondary datacenter, within the same rate limits.
+  public Signed signIntermediate(CallerId caller, String keyType, Bytes publicKey) {
     if (primary.isPresent()) {
       throw new ApiException(
           ErrorKind.REFUSED, local.datacenter() + " is not the primary datacenter");
     }
     ServiceCa ca = getOrCreate();
+    return withinLimits(caller, ca, () -> signIntermediate(ca, decode(keyType, publicKey)));
+  }
+
+  private Signed signIntermediate(ServiceCa ca, PublicKey subject) throws GeneralSecurityException {
+    if (Issuer.parse(ca.signer().certificate()).getBasicConstraints() < 1) {
+      throw new ApiException(
+          ErrorKind.REFUSED, "the path length of the signing certificate permits no intermediates");
+    }
+    Duration life = life(ca, new CaSettings(ca.config()).intermediateTtl());
+    Signed signed =
+        sign(ca, changes.authorityRequest("Intermediate", ca.trustDomain(), life), subject);
+    LOG.atInfo()
+        .addKeyValue("id", PublicCertificate.of(signed.chain().getFirst()).id())
+        .log("signed an intermediate certificate");
+    return signed;
+  }
+
+  private interface Signing {
+    Signed sign() throws GeneralSecurityException;
+  }
+
+  private Signed withinLimits(CallerId caller, ServiceCa ca, Signing signing) {
+    limiter.acquire(caller, new CaSettings(ca.config()), clock.nanos());
     try {
-      if (Issuer.parse(ca.signer().certificate()).getBasicConstraints() < 1) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            "the path length of the signing certificate permits no intermediates");
-      }
-      Duration life = life(ca, new CaSettings(ca.config()).intermediateTtl());
-      Signed signed =
-          sign(
-              ca,
-              changes.authorityRequest("Intermediate", ca.trustDomain(), life),
-              decode(keyType, publicKey));
-      LOG.atInfo()
-          .addKeyValue("id", PublicCertificate.of(signed.chain().getFirst()).id())
-          .log("signed an intermediate certificate");
-      return signed;
+      return signing.sign();
     } catch (GeneralSecurityException e) {
       throw failed(e);
+    } finally {
+      limiter.release(caller);
     }
   }
 

@@ -297,6 +297,16 @@ class ServiceAuthorityTest {
   }
 
   @Test
+  void limitsTheRateOfIntermediates() {
+    authority.configure(settings("CSRMaxPerSecond", "0.5"), false);
+    Signed _ = authority.signIntermediate(OTHER, "ec", publicKey);
+    assertThatThrownBy(() -> authority.signIntermediate(OTHER, "ec", publicKey))
+        .hasMessageContaining("Rate limit");
+    time.advance(Duration.ofSeconds(3));
+    assertThat(authority.signIntermediate(OTHER, "ec", publicKey).chain()).isNotEmpty();
+  }
+
+  @Test
   void limitsConcurrentSignatures() {
     var limiter = new SigningLimiter();
     CaSettings one = settings("CSRMaxConcurrent", "1", "CSRMaxPerSecond", "0");
@@ -370,7 +380,7 @@ class ServiceAuthorityTest {
 
     @Override
     public CompletableFuture<Signed> signIntermediate(String token, String type, Bytes key) {
-      return CompletableFuture.completedFuture(authority.signIntermediate(type, key));
+      return CompletableFuture.completedFuture(authority.signIntermediate(OTHER, type, key));
     }
   }
 
