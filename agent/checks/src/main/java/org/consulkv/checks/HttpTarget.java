@@ -2,11 +2,10 @@ package org.consulkv.checks;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HexFormat;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.base.text.Splitter;
 
 /// The URL of an HTTP check, parsed as leniently as by Go's clients: characters that are invalid in
 /// a path are escaped, and the query is sent unchanged.
@@ -70,20 +69,15 @@ record HttpTarget(
   }
 
   private static String withoutDots(String path) {
-    Deque<String> kept = new ArrayDeque<>();
-    String[] segments = path.substring(1).split("/", -1);
-    for (String segment : segments) {
+    var kept = new StringBuilder();
+    for (String segment : Splitter.split(path.substring(1), '/')) {
       if (segment.equals("..")) {
-        kept.pollLast();
+        kept.setLength(Math.max(0, kept.lastIndexOf("/")));
       } else if (!segment.equals(".")) {
-        kept.add(segment);
+        kept.append('/').append(segment);
       }
     }
-    String last = segments[segments.length - 1];
-    if (last.equals(".") || last.equals("..")) {
-      kept.add("");
-    }
-    return "/" + String.join("/", kept);
+    return kept + (path.endsWith("/.") || path.endsWith("/..") ? "/" : "");
   }
 
   private static HttpTarget of(String url) throws MalformedUrlException {

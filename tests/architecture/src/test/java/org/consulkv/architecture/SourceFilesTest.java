@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +49,17 @@ class SourceFilesTest {
     }
 
     assertThat(longerThan(LINES_REFUSED)).isEmpty();
+  }
+
+  /// The OpenAPI document is made of our own names only.
+  @Test
+  void theHttpApiSplitsTextWithALimitOrWithSplitter() {
+    Path main = Repository.module("http").resolve("src/main");
+    Pattern unlimited = Pattern.compile("\\.split\\(\\s*\"[^\"]*\"(,\\s*(-1|0))?\\)");
+
+    assertThat(Repository.filesUnder(main, ".java"))
+        .filteredOn(source -> !source.toString().contains("/openapi/"))
+        .noneMatch(source -> unlimited.matcher(text(source)).find());
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Splitter;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
@@ -258,7 +259,7 @@ public final class AgentRoutes {
     static boolean isPrometheus(String accept) {
       double text = 0;
       double json = 0;
-      for (String range : Ascii.lower(accept).split(",", -1)) {
+      for (String range : Splitter.split(Ascii.lower(accept), ',')) {
         int end = range.indexOf(';');
         String type = (end < 0 ? range : range.substring(0, end)).strip();
         switch (type) {

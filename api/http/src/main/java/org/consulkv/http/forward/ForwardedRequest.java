@@ -1,9 +1,9 @@
 package org.consulkv.http.forward;
 
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Splitter;
 import org.consulkv.http.route.RequestOrigin;
 
 /// A request that one agent forwards to another.
@@ -41,10 +41,15 @@ public record ForwardedRequest(
   /// The path and query without the parameters of a blocking query.
   static String withoutWaiting(String target) {
     int query = target.indexOf('?') + 1;
-    return query == 0
-        ? target
-        : Stream.of(target.substring(query).split("&", -1))
-            .filter(part -> !part.isEmpty() && !part.matches("(index|wait)(=.*)?"))
-            .collect(Collectors.joining("&", target.substring(0, query), ""));
+    if (query == 0) {
+      return target;
+    }
+    var kept = new StringJoiner("&", target.substring(0, query), "");
+    for (String part : Splitter.split(target.substring(query), '&')) {
+      if (!part.isEmpty() && !part.matches("(index|wait)(=.*)?")) {
+        kept.add(part);
+      }
+    }
+    return kept.toString();
   }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.ProbeTarget;
+import org.consulkv.base.text.Splitter;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.ProbeTargets;
 import org.consulkv.config.definition.CheckJson;
@@ -245,7 +246,7 @@ public final class BindingReader {
 
   private static void addStatusCodes(QueryString query, Parameter name, ArrayNode codes) {
     String text = KvParameters.single(query, name);
-    for (String code : text.split(",", -1)) {
+    for (String code : Splitter.split(text, ',')) {
       if (!code.matches("[0-9]{3}")) {
         throw KvParameters.invalid(name.key(), text, "status codes such as 200,204");
       }

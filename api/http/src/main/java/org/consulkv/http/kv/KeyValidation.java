@@ -1,6 +1,5 @@
 package org.consulkv.http.kv;
 
-import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 
@@ -23,7 +22,7 @@ public final class KeyValidation {
     }
     // A program that uses the key as a path may decode it again.
     String decoded = Ascii.lower(key).replace("%2e", ".").replace("%2f", "/");
-    return List.of(decoded.split("/", -1)).contains("..")
+    return ("/" + decoded + "/").contains("/../")
         ? Optional.of("invalid key name: path traversal with \"..\" is not allowed")
         : Optional.empty();
   }

@@ -108,6 +108,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
           new Http2Settings()
               .maxConcurrentStreams(HttpLimits.STREAMS_PER_CONNECTION)
               .maxHeaderListSize(maxHeaderBytes));
+      frameLogger(new ContentLengthLimit.Http2());
       // Responses use no header table, because the client would choose its size.
       headerSensitivityDetector(Http2HeadersEncoder.ALWAYS_SENSITIVE);
       encoderIgnoreMaxHeaderListSize(true);

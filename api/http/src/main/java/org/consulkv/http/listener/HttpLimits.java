@@ -49,6 +49,9 @@ public final class HttpLimits {
   /// Header fields of one request, including its trailers.
   public static final int HEADER_FIELDS = 256;
 
+  /// Characters of a `Content-Length`, which proxies may turn into a list of equal numbers.
+  static final int CONTENT_LENGTH_CHARS = 256;
+
   /// Query parameters of one request.
   public static final int QUERY_PARAMETERS = 1000;
 

@@ -219,6 +219,7 @@ public final class HttpListener implements AutoCloseable {
               // not.
               .setStrictLineParsing(false)
               .setAllowDuplicateContentLengths(true) // only equal ones
+              .setHeadersFactory(new ContentLengthLimit.Http1())
               .setMaxChunkSize(64 * 1024);
       if (secure) {
         SslContext context = tls;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import org.consulkv.base.text.Splitter;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
 
@@ -88,7 +89,7 @@ public final class QueryString {
   public String rawWithout(Set<String> names) {
     StringJoiner kept = new StringJoiner("&");
     int at = 0;
-    for (String parameter : raw().split("&", -1)) {
+    for (String parameter : Splitter.split(raw(), '&')) {
       if (!parameter.isEmpty()) {
         if (!names.contains(pairs[at])) {
           kept.add(parameter);

@@ -2,9 +2,8 @@ package org.consulkv.http.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.Splitter;
 
 /// The decoded path of a request. Each character stands for one byte (ISO 8859-1).
 ///
@@ -115,16 +114,15 @@ public record RequestPath(String text) {
 
   /// The path without empty segments, `.` and `..`. A final slash is kept.
   public RequestPath cleaned() {
-    Deque<String> segments = new ArrayDeque<>();
-    for (String segment : text.split("/", -1)) {
+    var kept = new StringBuilder();
+    for (String segment : Splitter.split(text, '/')) {
       if (segment.equals("..")) {
-        segments.pollLast();
+        kept.setLength(Math.max(0, kept.lastIndexOf("/")));
       } else if (!segment.isEmpty() && !segment.equals(".")) {
-        segments.addLast(segment);
+        kept.append('/').append(segment);
       }
     }
-    String joined = "/" + String.join("/", segments);
-    return new RequestPath(text.endsWith("/") && !joined.equals("/") ? joined + "/" : joined);
+    return new RequestPath(kept + (kept.isEmpty() || text.endsWith("/") ? "/" : ""));
   }
 
   /// The path, percent-encoded for a URL.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.Splitter;
 import org.consulkv.server.format.json.Json;
 
 /// How the events of a stream are framed. In both formats, an event is a JSON object on one line.
@@ -26,7 +27,7 @@ enum EventFormat {
     if (header.indexOf('-') < 0) {
       return Optional.empty(); // spares ordinary reads the parsing
     }
-    String[] ranges = Ascii.lower(header).split(",", -1);
+    Iterable<String> ranges = Splitter.split(Ascii.lower(header), ',');
     double best = quality(ranges, "application/json");
     EventFormat preferred = null;
     for (EventFormat format : values()) {
@@ -39,7 +40,7 @@ enum EventFormat {
     return Optional.ofNullable(preferred);
   }
 
-  private static double quality(String[] ranges, String mediaType) {
+  private static double quality(Iterable<String> ranges, String mediaType) {
     for (String range : ranges) {
       if (range.split(";", 2)[0].strip().equals(mediaType)) {
         Matcher quality = QUALITY.matcher(range);

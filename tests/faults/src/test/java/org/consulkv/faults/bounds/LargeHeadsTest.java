@@ -1,0 +1,69 @@
+package org.consulkv.faults.bounds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.testkit.tier.FaultTier;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Sends heads of 1 MB that consist of tiny pieces to all four event loops of a small server.
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+@FaultTier
+class LargeHeadsTest {
+  private static final int PIECES = 520_000;
+  private static final int CONNECTIONS = 4;
+  private static final int ROUNDS = 5;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder;
+
+  static List<Named<Request>> requests() {
+    String segments = "a/".repeat(PIECES);
+    String list = "1,".repeat(PIECES);
+    String accept = "Accept: -" + list + "\r\n";
+    return List.of(
+        Named.of("path to clean", new Request("GET", "/v1/query/" + segments + "/execute", "")),
+        Named.of("key", new Request("GET", "/v1/kv/" + segments, "")),
+        Named.of(
+            "status codes", new Request("PUT", "/v1/kv/a?http=http://a&expect-status=" + list, "")),
+        Named.of("formats of a stream", new Request("GET", "/v1/kv/a", accept, "")),
+        Named.of("formats of metrics", new Request("GET", "/v1/agent/metrics", accept, "")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void answersWithoutRunningOutOfMemory(Request request) {
+    NodeSettings settings =
+        NodeSettings.alone(folder)
+            .secured(false)
+            .with("disable_kv_key_validation", "false")
+            .withJavaOptions("-Xmx64m -XX:ActiveProcessorCount=4");
+    try (var node = new Node(settings)) {
+      node.start().awaitRegistered();
+      int port = settings.ports().http();
+
+      for (int round = 0; round < ROUNDS; round++) {
+        List<CompletableFuture<Request.Response>> responses =
+            Stream.generate(() ->
+                    CompletableFuture.supplyAsync(
+                        () -> request.send(port, ""), Thread::startVirtualThread))
+                .limit(CONNECTIONS)
+                .toList();
+        responses.forEach(CompletableFuture::join);
+      }
+
+      assertThat(request.send(port, "").status()).as(node::tail).isBetween(200, 499);
+    }
+  }
+}
