@@ -153,9 +153,9 @@ class ServerOutageTest {
         agent,
         "/v1/agent/service/register",
         """
-        {"Name":"own","Check":{"TCP":"%s:8500","Interval":"5s"}}\
+        {"Name":"own","Check":{"TCP":"%s:%d","Interval":"5s"}}\
         """
-            .formatted(agent.settings().host().address()));
+            .formatted(address, backend(address, "own")));
     put(agent, "/v1/agent/service/register", "{\"Name\":\"old\"}");
     String query = "{\"Name\":\"any-web\",\"Service\":{\"Service\":\"web\"}}";
     Await.until(() -> {
