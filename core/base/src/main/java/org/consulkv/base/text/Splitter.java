@@ -4,7 +4,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /// Splits text from the network one piece at a time. [String#split] holds all pieces at once, which
-/// takes about 30 MB for 1 MB of one-letter pieces.
+/// takes about 23 MB for 1 MB of one-letter pieces.
 public final class Splitter {
   private Splitter() {}
 
