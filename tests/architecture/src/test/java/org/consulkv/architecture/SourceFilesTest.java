@@ -51,7 +51,8 @@ class SourceFilesTest {
     assertThat(longerThan(LINES_REFUSED)).isEmpty();
   }
 
-  /// The OpenAPI document is made of our own names only.
+  /// An unlimited `String.split` of a caller's text can exhaust the heap. The package `openapi` is
+  /// exempt, because it splits only our own names.
   @Test
   void theHttpApiSplitsTextWithALimitOrWithSplitter() {
     Path main = Repository.module("http").resolve("src/main");
