@@ -32,6 +32,7 @@ record LogSegment(Path file, long start, long end) {
   private static final int BUFFER_BYTES = 1 << 18;
   private static final int CHECKSUM_BYTES = Integer.BYTES;
   private static final int SECTOR_BYTES = 512;
+  private static final int MIN_HOLE_BYTES = 4; // fewer zeros are common in entries
   private static final int TERM_TAG = 1 << 3;
   private static final int INDEX_TAG = 2 << 3;
 
@@ -126,8 +127,8 @@ record LogSegment(Path file, long start, long end) {
   enum Remainder {
     /// No intact entry.
     NOTHING,
-    /// Intact entries after a blank sector, as a disk leaves them that writes out of order and
-    /// loses power.
+    /// Intact entries after a sector that is blank or ends blank, as a disk leaves them that writes
+    /// out of order and loses power.
     ENTRIES_AFTER_HOLE,
     /// Intact entries after other damage, which is therefore no unfinished write.
     ENTRIES
@@ -160,22 +161,20 @@ record LogSegment(Path file, long start, long end) {
       checksum.update(bytes, at, lengthBytes + length);
       if (bigEndian(bytes, body + length) == (int) checksum.getValue()
           && entry(bytes, body, length).getIndex() > last) {
-        return hasBlankSector(bytes, from, at) ? Remainder.ENTRIES_AFTER_HOLE : Remainder.ENTRIES;
+        return hasHole(bytes, from, at) ? Remainder.ENTRIES_AFTER_HOLE : Remainder.ENTRIES;
       }
     }
     return Remainder.NOTHING;
   }
 
-  /// The first sector may begin with entries of an earlier write, which are not in `bytes`.
-  private static boolean hasBlankSector(byte[] bytes, long offset, int length) {
-    boolean blank = true;
+  /// Whether a sector ends in zeros. Its beginning may have data: of an earlier write, or of one
+  /// that reached the disk in part.
+  private static boolean hasHole(byte[] bytes, long offset, int length) {
+    int zeros = 0;
     for (int at = 0; at < length; at++) {
-      blank &= bytes[at] == 0;
-      if ((offset + at + 1) % SECTOR_BYTES == 0) {
-        if (blank) {
-          return true;
-        }
-        blank = true;
+      zeros = bytes[at] == 0 ? zeros + 1 : 0;
+      if ((offset + at + 1) % SECTOR_BYTES == 0 && zeros >= Math.min(MIN_HOLE_BYTES, at + 1)) {
+        return true;
       }
     }
     return false;

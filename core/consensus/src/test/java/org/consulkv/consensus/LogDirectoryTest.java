@@ -12,6 +12,9 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the files of a stopped server of a cluster, which has the entries 0 to 3 of term 1.
 class LogDirectoryTest {
@@ -48,17 +51,24 @@ class LogDirectoryTest {
     assertThat(files.check().doubtTerm()).isEqualTo(1);
   }
 
-  @Test
-  void aBlankSectorIsATornWriteOnlyAfterWhatWasSynced() throws IOException {
-    byte[] bytes = Files.readAllBytes(segment);
-    Arrays.fill(bytes, 512, 1024, (byte) 0);
-    Files.write(segment, bytes);
+  @ParameterizedTest
+  @ValueSource(ints = {512, 719, 1020})
+  void theBlankEndOfASectorIsATornWriteOnlyAfterWhatWasSynced(int from) throws IOException {
+    blank(from, 1024);
     new LogProgress(2, 0).write(group, 0);
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
     new LogProgress(1, 0).write(group, 0);
     LogDirectory.Checked checked = files.check();
     assertThat(checked.log().last()).isEqualTo(1);
     assertThat(checked.doubtTerm()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1021, 1024", "512, 1023", "1022, 1500"})
+  void otherZerosBeforeIntactEntriesAreDamage(int from, int to) throws IOException {
+    blank(from, to);
+    new LogProgress(1, 0).write(group, 0);
+    assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
   }
 
   @Test
@@ -93,9 +103,7 @@ class LogDirectoryTest {
 
   @Test
   void aBlankHeaderIsNoEmptySegment() throws IOException {
-    byte[] bytes = Files.readAllBytes(segment);
-    Arrays.fill(bytes, 0, 8, (byte) 0);
-    Files.write(segment, bytes);
+    blank(0, 8);
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
   }
 
@@ -153,5 +161,11 @@ class LogDirectoryTest {
     Files.move(group, files.newReplacement());
     assertThat(LogRecovery.exists(server.config().directory())).isTrue();
     assertThat(files.check().log().last()).isEqualTo(3);
+  }
+
+  private void blank(int from, int to) throws IOException {
+    byte[] bytes = Files.readAllBytes(segment);
+    Arrays.fill(bytes, from, to, (byte) 0);
+    Files.write(segment, bytes);
   }
 }
