@@ -71,6 +71,15 @@ class LogDirectoryTest {
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1021, 1022, 1023})
+  void fewZerosAreAHoleOnlyIfTheDamagedEntryStartsWithThem(int from) throws IOException {
+    blank(from, 1024);
+    LogSegment log = LogSegment.of(segment).orElseThrow();
+    assertThat(log.remainder(from, 1)).isEqualTo(LogSegment.Remainder.ENTRIES_AFTER_HOLE);
+    assertThat(log.remainder(from - 1, 1)).isEqualTo(LogSegment.Remainder.ENTRIES);
+  }
+
   @Test
   void offersALogForRecoveryOnlyIfNoMoreThanItsEndIsDamaged() throws IOException {
     Path raft = server.config().directory();
