@@ -107,12 +107,13 @@ final class AgentProgram {
           HttpServer http = serveHttp(agent);
           DnsServer dns = serveDns(agent, dependencies);
           SystemTimers pauseTimers = new SystemTimers()) {
-        ConsulAgents.serve(agent);
-        agent.rpc().setStarting(false);
         announceDns(dns);
         config.addresses().http().forEach(address -> announce(address, "HTTP"));
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));
         agent.onReload(http::prepare);
+        agent.awaitStart();
+        ConsulAgents.serve(agent);
+        agent.rpc().setStarting(false);
         var heap = new SystemHeap();
         PauseMonitor.start(dependencies.clock(), pauseTimers, heap, agent.metrics());
         HeapTrimmer.start(

@@ -98,6 +98,7 @@ final class TestAgent implements AutoCloseable {
                 timers,
                 randomSource));
     http = HttpServer.start(agent);
+    agent.awaitStart();
     ConsulAgents.serve(agent);
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
     agent.rpc().setStarting(false);

@@ -65,6 +65,7 @@ import org.consulkv.node.view.Views;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
@@ -99,8 +100,8 @@ record ClusterNode(
     AgentTokens tokens)
     implements AutoCloseable {
   /// @param fatal receives the error that stopped a server's log permanently
-  /// @throws AgentException if a server's port is in use, its log cannot be opened, or the agent's
-  ///   tokens cannot be read
+  /// @throws AgentException if a server's port is in use, its directory cannot be used, or the
+  ///   agent's tokens cannot be read
   static ClusterNode start(
       AgentConfig config,
       AgentDependencies dependencies,
@@ -287,6 +288,11 @@ record ClusterNode(
     };
   }
 
+  /// As [ServerNode#opened]; complete for a client agent.
+  CompletableFuture<?> opened() {
+    return serverNode == null ? CompletableFuture.completedFuture(null) : serverNode.opened();
+  }
+
   /// The server; empty for a client agent.
   Optional<Server> server() {
     return serverNode == null ? Optional.empty() : Optional.of(serverNode.server());
@@ -363,7 +369,7 @@ record ClusterNode(
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
             new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));
-    diagnostics.addTo(rpcMethods);
+    diagnostics.addTo(rpcMethods.behind(RequestGate.opened())); // also while the server starts
     return diagnostics;
   }
 

@@ -135,7 +135,7 @@ final class LocalServices implements AutoCloseable {
             new InstrumentedCatalogClient(node.catalog(), metrics),
             dependencies.timers(),
             dependencies.randomSource(),
-            afterTokensExist(dependencies, virtual),
+            afterStart(node, dependencies, virtual),
             cluster::size,
             SyncIntervals.DEFAULT);
     rollback.add(antiEntropy::close);
@@ -160,7 +160,7 @@ final class LocalServices implements AutoCloseable {
             dependencies.timers(),
             dependencies.randomSource());
     rollback.add(keyChecks::close);
-    afterTokensExist(dependencies, virtual).execute(keyChecks::start);
+    afterStart(node, dependencies, virtual).execute(keyChecks::start);
     var serverChecks =
         new ServerChecks(client ->
             new KeyCheckRunner(
@@ -216,10 +216,13 @@ final class LocalServices implements AutoCloseable {
         coordinate(config, dependencies, cluster, node));
   }
 
-  /// Postpones tasks until `-secure` has created the tokens that the catalog would ask for.
-  private static Executor afterTokensExist(AgentDependencies dependencies, Executor executor) {
+  /// Postpones tasks until a server has loaded its files, and `-secure` has created the tokens that
+  /// the catalog would ask for.
+  private static Executor afterStart(
+      ClusterNode node, AgentDependencies dependencies, Executor executor) {
     return task -> {
-      var _ = dependencies.tokensCreated().thenRun(() -> executor.execute(task));
+      var _ =
+          node.opened().runAfterBoth(dependencies.tokensCreated(), () -> executor.execute(task));
     };
   }
 

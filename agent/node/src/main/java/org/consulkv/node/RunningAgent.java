@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.KeyManager;
@@ -34,7 +35,6 @@ import org.consulkv.node.log.LogStream;
 import org.consulkv.node.maintenance.MaintenanceRelay;
 import org.consulkv.node.metrics.AgentMetrics;
 import org.consulkv.node.metrics.CertificateExpiry;
-import org.consulkv.node.metrics.DirectoryGauges;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
@@ -143,6 +143,8 @@ public final class RunningAgent implements Agent {
 
   /// Starts the agent of this process, which also handles the uncaught exceptions of all threads.
   ///
+  /// A server is still loading its files on return: open the listeners, then call [#awaitStart].
+  ///
   /// @throws AgentException if it cannot start; everything that was started is stopped then
   public static RunningAgent start(LoadedConfig loaded, AgentDependencies dependencies) {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
@@ -216,6 +218,17 @@ public final class RunningAgent implements Agent {
     }
   }
 
+  /// Waits until a server has loaded its files.
+  ///
+  /// @throws AgentException if they cannot be used; the agent must be closed then
+  public void awaitStart() {
+    try {
+      node.opened().join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+    }
+  }
+
   /// A server that is in contact with its cluster keeps running: the other member took its name
   /// while it was stopped.
   private void nameLost() {
@@ -273,15 +286,8 @@ public final class RunningAgent implements Agent {
     expiry.monitor(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry, issued);
     expiry.monitor(GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY, identities::rootExpiry, false);
     expiry.monitor(GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY, identities::signerExpiry, true);
-    String datacenter = config().node().datacenter();
     node.server()
-        .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, datacenter));
-    if (node.server().isPresent() && config().process().dataDir().isPresent()) {
-      Path raft = config().process().dataDir().get().resolve("raft");
-      var disk = new DirectoryGauges(raft, WorkerThreads.of("disk-gauges", 1));
-      metrics.gauge(GaugeMetric.RAFT_DISK_BYTES, disk::usedBytes);
-      metrics.gauge(GaugeMetric.RAFT_DISK_AVAILABLE_BYTES, disk::availableBytes);
-    }
+        .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, config()));
   }
 
   @Override

@@ -2,8 +2,11 @@ package org.consulkv.node;
 
 import java.time.Instant;
 import java.util.EnumSet;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.load.CallerGauges;
+import org.consulkv.node.metrics.DirectoryGauges;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
@@ -22,7 +25,8 @@ final class ServerHealthGauges {
   private ServerHealthGauges() {}
 
   static void register(
-      Metrics metrics, Server server, ClusterMembership cluster, String datacenter) {
+      Metrics metrics, Server server, ClusterMembership cluster, AgentConfig config) {
+    String datacenter = config.node().datacenter();
     StateGauges.register(
         metrics, server.reads()::uncheckedSnapshot, server.store().digests(), datacenter);
     HealthThresholds thresholds = server.config().thresholds();
@@ -56,6 +60,14 @@ final class ServerHealthGauges {
           () -> server.capabilities().removals().holds(kind).size(),
           kind.word());
     }
+    config
+        .process()
+        .dataDir()
+        .ifPresent(data -> {
+          var disk = new DirectoryGauges(data.resolve("raft"), WorkerThreads.of("disk-gauges", 1));
+          metrics.gauge(GaugeMetric.RAFT_DISK_BYTES, disk::usedBytes);
+          metrics.gauge(GaugeMetric.RAFT_DISK_AVAILABLE_BYTES, disk::availableBytes);
+        });
     registerConditions(metrics, server.conditions());
     if (server.config().acl().secondary().isPresent()) {
       registerReplication(

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.LimitConfig;
@@ -26,6 +27,7 @@ import org.consulkv.node.cluster.VerifiedServers;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ReplicatedLog;
@@ -39,20 +41,24 @@ import org.consulkv.state.Outcome;
 ///
 /// @param file the identity of this server's cluster
 /// @param bootstrap the log on disk; empty for a log in memory
+/// @param opened completes when the files are loaded, or fails with an [AgentException]
 /// @param recovery detects that the cluster was recovered without this server; empty for a log in
 ///   memory
 record ServerLog(
     ReplicatedLog<Outcome> log,
     ClusterStateFile file,
     Optional<BootstrapLog<Outcome>> bootstrap,
+    CompletableFuture<Void> opened,
     Optional<RecoveryDetector> recovery) {
   /// Limit for the length of a key, which is part of a request's head.
   private static final int KEY_BYTES = 1 << 20;
 
+  /// Returns while the files are still being loaded.
+  ///
   /// @param fatal receives the error that stopped the log permanently
   /// @param rpc for calls to other servers
   /// @param observer receives the log's events for metrics
-  /// @throws AgentException if the log cannot be opened
+  /// @throws AgentException if the port is in use, or the directory cannot be used
   static ServerLog open(
       AgentConfig config,
       ReloadableConfig reloadable,
@@ -70,7 +76,8 @@ record ServerLog(
           new InMemoryLog<>(nodeId, self.address(), store, fatal, logLimits(config.limits()));
       ClusterStateFile file =
           ClusterStateFile.inMemory(dependencies.randomSource().uuid().toString());
-      return new ServerLog(log, file, Optional.empty(), Optional.empty());
+      return new ServerLog(
+          log, file, Optional.empty(), CompletableFuture.completedFuture(null), Optional.empty());
     }
     DataDirectory directory = dependencies.identity().directory().orElseThrow();
     directory.protectRaft();
@@ -101,10 +108,9 @@ record ServerLog(
     List<Peer> members = first ? List.of(self) : replica;
     RatisLogConfig settings = settings(config, reloadable, nodeId, directory, members, observer);
     try {
-      BootstrapLog<Outcome> log =
-          BootstrapLog.of(
-              RatisLog.open(settings, store, fatal, servers, rpcMethods, recovery),
-              file.isBootstrapping());
+      RatisLog<Outcome> raft =
+          RatisLog.start(settings, store, fatal, servers, rpcMethods, recovery);
+      BootstrapLog<Outcome> log = BootstrapLog.of(raft, file.isBootstrapping());
       log.onLeadership(leads -> {
         if (leads && file.cluster().isEmpty()) { // written by a release without cluster identities
           boolean _ = file.adopt(dependencies.randomSource().uuid().toString());
@@ -112,11 +118,22 @@ record ServerLog(
       });
       recovery.start(() -> otherServers(nodeId, servers.servers(), log.rawStatus()));
       servers.onChange(recovery::compareSoon);
-      return new ServerLog(log, file, Optional.of(log), Optional.of(recovery));
+      CompletableFuture<Void> opened =
+          raft.opened()
+              .exceptionallyCompose(failure ->
+                  CompletableFuture.failedFuture(
+                      AsyncErrors.cause(failure) instanceof IOException e
+                          ? notOpened(e)
+                          : failure));
+      return new ServerLog(log, file, Optional.of(log), opened, Optional.of(recovery));
     } catch (IOException e) {
-      throw new AgentException(
-          "Failed to start Consul server: Failed to start Raft: " + e.getMessage(), e);
+      throw notOpened(e);
     }
+  }
+
+  private static AgentException notOpened(IOException cause) {
+    return new AgentException(
+        "Failed to start Consul server: Failed to start Raft: " + cause.getMessage(), cause);
   }
 
   /// The addresses of the other servers: those in the pool, and members of the log that the pool

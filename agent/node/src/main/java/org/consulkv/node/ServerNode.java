@@ -74,12 +74,15 @@ final class ServerNode implements AutoCloseable {
   private final ServerLog log;
   private final Server server;
   private final ClusterRpc clusterRpc;
-  private final Optional<ClusterBootstrap> bootstrap;
+  private final CompletableFuture<LogTasks> logTasks;
   private final Optional<ScheduledSnapshots> snapshots;
-  private final Optional<ServerMetadataFile> metadata;
   private final LeaderContactMetrics leaderContact;
   private final GracefulShutdown shutdown;
   private final Optional<ModeController> modeController;
+
+  /// The tasks that start when the log is open.
+  private record LogTasks(
+      Optional<ClusterBootstrap> bootstrap, Optional<ServerMetadataFile> metadata) {}
 
   /// @param rpcMethods the methods for calls from other agents
   private ServerNode(
@@ -90,9 +93,8 @@ final class ServerNode implements AutoCloseable {
       ServerLog log,
       Server server,
       ClusterRpc clusterRpc,
-      Optional<ClusterBootstrap> bootstrap,
+      CompletableFuture<LogTasks> logTasks,
       Optional<ScheduledSnapshots> snapshots,
-      Optional<ServerMetadataFile> metadata,
       LeaderContactMetrics leaderContact,
       GracefulShutdown shutdown,
       Optional<ModeController> modeController) {
@@ -103,16 +105,18 @@ final class ServerNode implements AutoCloseable {
     this.log = log;
     this.server = server;
     this.clusterRpc = clusterRpc;
-    this.bootstrap = bootstrap;
+    this.logTasks = logTasks;
     this.snapshots = snapshots;
-    this.metadata = metadata;
+
     this.leaderContact = leaderContact;
     this.shutdown = shutdown;
     this.modeController = modeController;
   }
 
+  /// Returns before the log is [#opened].
+  ///
   /// @param fatal receives the error that stopped the log permanently
-  /// @throws AgentException if the port is in use or the log cannot be opened
+  /// @throws AgentException if the port is in use or the data directory cannot be used
   static ServerNode start(
       AgentConfig config,
       ReloadableConfig reloadable,
@@ -159,7 +163,7 @@ final class ServerNode implements AutoCloseable {
                     config.consulClients().standby(),
                     dependencies.timers()))
             : Optional.empty();
-    BootstrapVote vote = new BootstrapVote(dependencies.clock());
+
     RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
     if (port != null) {
       rollback.add(port::close);
@@ -200,6 +204,52 @@ final class ServerNode implements AutoCloseable {
             createBootstrapEntries(config, server);
           }
         });
+    RequestGate gate = new RequestGate("this server has not caught up with its cluster yet");
+    CompletableFuture<LogTasks> logTasks =
+        log.opened()
+            .thenApply(_ -> {
+              CatchUpGate.start(server, gate, dependencies.timers());
+              return new LogTasks(
+                  joinCluster(config, dependencies, log, server, servers, clusterRpc, rpcMethods),
+                  dependencies
+                      .identity()
+                      .directory()
+                      .map(data ->
+                          ServerMetadataFile.start(
+                              data,
+                              dependencies.clock(),
+                              dependencies.timers(),
+                              Thread::startVirtualThread)));
+            });
+    var node =
+        new ServerNode(
+            rpcMethods.behind(gate).openTo(CallerRole.AGENT),
+            rpc,
+            servers,
+            port,
+            log,
+            server,
+            clusterRpc,
+            logTasks,
+            snapshots(config, dependencies, metrics, server),
+            LeaderContactMetrics.start(server, metrics, dependencies.timers()),
+            new GracefulShutdown(server, gate, dependencies.timers()),
+            modeController);
+    rollback.add(node::stopTasks);
+    return node;
+  }
+
+  /// Answers the calls of other servers, and bootstraps a cluster if there is none. Both need the
+  /// status of the open log.
+  private static Optional<ClusterBootstrap> joinCluster(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      ServerLog log,
+      Server server,
+      VerifiedServers servers,
+      ClusterRpc clusterRpc,
+      RpcMethods rpcMethods) {
+    BootstrapVote vote = new BootstrapVote(dependencies.clock());
     ClusterRpc.addMethods(
         rpcMethods,
         () ->
@@ -213,49 +263,21 @@ final class ServerNode implements AutoCloseable {
         log.file(),
         server.replicas()::sample,
         id -> server.capabilities().raft().removePeer(id));
-    Optional<ClusterBootstrap> bootstrap =
-        log.bootstrap()
-            .map(durable -> {
-              ServerBootstrapState bootstrapState =
-                  new ServerBootstrapState(
-                      log.file(), durable, dependencies.identity().nodeId(), advertised(config));
-              return ClusterBootstrap.start(
-                  dependencies.identity().nodeId(),
-                  config.role().bootstrapExpect(),
-                  servers,
-                  clusterRpc,
-                  vote,
-                  bootstrapState,
-                  dependencies.timers(),
-                  dependencies.randomSource());
-            });
-    RequestGate gate = new RequestGate("this server has not caught up with its cluster yet");
-    CatchUpGate.start(server, gate, dependencies.timers());
-    var node =
-        new ServerNode(
-            rpcMethods.behind(gate).openTo(CallerRole.AGENT),
-            rpc,
-            servers,
-            port,
-            log,
-            server,
-            clusterRpc,
-            bootstrap,
-            snapshots(config, dependencies, metrics, server),
-            dependencies
-                .identity()
-                .directory()
-                .map(data ->
-                    ServerMetadataFile.start(
-                        data,
-                        dependencies.clock(),
-                        dependencies.timers(),
-                        Thread::startVirtualThread)),
-            LeaderContactMetrics.start(server, metrics, dependencies.timers()),
-            new GracefulShutdown(server, gate, dependencies.timers()),
-            modeController);
-    rollback.add(node::stopTasks);
-    return node;
+    return log.bootstrap()
+        .map(durable -> {
+          ServerBootstrapState bootstrapState =
+              new ServerBootstrapState(
+                  log.file(), durable, dependencies.identity().nodeId(), advertised(config));
+          return ClusterBootstrap.start(
+              dependencies.identity().nodeId(),
+              config.role().bootstrapExpect(),
+              servers,
+              clusterRpc,
+              vote,
+              bootstrapState,
+              dependencies.timers(),
+              dependencies.randomSource());
+        });
   }
 
   private static void createBootstrapEntries(AgentConfig config, Server server) {
@@ -407,6 +429,11 @@ final class ServerNode implements AutoCloseable {
             : Optional.empty());
   }
 
+  /// As [ServerLog#opened], and the server takes part in its cluster.
+  CompletableFuture<?> opened() {
+    return logTasks.copy();
+  }
+
   Server server() {
     return server;
   }
@@ -433,7 +460,7 @@ final class ServerNode implements AutoCloseable {
   /// Transfers leadership and completes open requests. Completes when this server may stop, and
   /// never fails.
   CompletableFuture<Void> prepareStop() {
-    bootstrap.ifPresent(ClusterBootstrap::close);
+    var _ = logTasks.thenAccept(tasks -> tasks.bootstrap().ifPresent(ClusterBootstrap::close));
     return shutdown.start();
   }
 
@@ -446,9 +473,16 @@ final class ServerNode implements AutoCloseable {
   private void stopTasks() {
     modeController.ifPresent(ModeController::close);
     leaderContact.close();
-    metadata.ifPresent(ServerMetadataFile::close);
     snapshots.ifPresent(ScheduledSnapshots::close);
-    bootstrap.ifPresent(ClusterBootstrap::close);
+    // Whoever started the agent has received the failure.
+    var _ =
+        logTasks
+            .thenAccept(tasks -> {
+              tasks.metadata().ifPresent(ServerMetadataFile::close);
+              tasks.bootstrap().ifPresent(ClusterBootstrap::close);
+            })
+            .exceptionally(_ -> null)
+            .join();
   }
 
   @Override

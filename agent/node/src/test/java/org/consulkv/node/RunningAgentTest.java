@@ -284,17 +284,20 @@ class RunningAgentTest {
 
   private RunningAgent start(CompletableFuture<Void> tokensCreated) {
     LoadedConfig loaded = load();
-    return RunningAgent.start(
-        loaded,
-        new AgentDependencies(
-            AgentIdentity.acquire(loaded.config(), new SystemRandomSource()),
-            log,
-            this::load,
-            new SystemClock(),
-            timers,
-            new SystemRandomSource(),
-            _ -> true,
-            tokensCreated));
+    RunningAgent agent =
+        RunningAgent.start(
+            loaded,
+            new AgentDependencies(
+                AgentIdentity.acquire(loaded.config(), new SystemRandomSource()),
+                log,
+                this::load,
+                new SystemClock(),
+                timers,
+                new SystemRandomSource(),
+                _ -> true,
+                tokensCreated));
+    agent.awaitStart();
+    return agent;
   }
 
   private AgentConfig config() {

@@ -214,6 +214,11 @@ final class FakeAgent implements Agent {
             List.of());
     return new Diagnostics() {
       @Override
+      public String loading() {
+        return "";
+      }
+
+      @Override
       public boolean storesTokens() {
         return true;
       }

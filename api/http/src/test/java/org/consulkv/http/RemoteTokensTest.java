@@ -14,6 +14,7 @@ import org.consulkv.node.acl.AclCalls;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.security.acl.RuleParser;
@@ -72,6 +73,12 @@ class RemoteTokensTest {
       tokens.refresh("t").ifPresent(CompletableFuture::join);
       return tokens.resolve("t").authorizer().allows(Resource.OPERATOR, access);
     }
+  }
+
+  /// A token without permissions would get empty lists.
+  private static void assertIsRefused(RemoteTokens tokens) {
+    assertThatThrownBy(() -> allows(tokens, Access.READ))
+        .isInstanceOf(UnverifiedTokenException.class);
   }
 
   private void advance(Duration time) {
@@ -157,9 +164,17 @@ class RemoteTokensTest {
       assertThat(allows(tokens, Access.READ)).isTrue();
       reachable = false;
       advance(Duration.ofHours(1));
-      assertThat(allows(tokens, Access.READ)).as(policy).isEqualTo(!policy.equals("deny"));
-      assertThat(allows(tokens, Access.WRITE)).as(policy).isEqualTo(policy.equals("allow"));
-      assertThat(allows(tokens(policy), Access.READ)).as(policy).isEqualTo(policy.equals("allow"));
+      if (policy.equals("deny")) {
+        assertIsRefused(tokens);
+      } else {
+        assertThat(allows(tokens, Access.READ)).as(policy).isTrue();
+        assertThat(allows(tokens, Access.WRITE)).as(policy).isEqualTo(policy.equals("allow"));
+      }
+      if (policy.equals("allow")) {
+        assertThat(allows(tokens(policy), Access.WRITE)).isTrue();
+      } else {
+        assertIsRefused(tokens(policy));
+      }
 
       reachable = true;
       advance(Duration.ofSeconds(6));

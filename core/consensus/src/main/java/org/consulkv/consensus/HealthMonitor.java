@@ -15,6 +15,7 @@ import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
+import org.consulkv.ports.Startup;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
@@ -49,6 +50,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
   private final RatisMembership<?> membership;
   private final PeerReports peers;
   private final Eligibility eligibility;
+  private final StartupTracker startup;
   private final Executor notifier;
   private final PeriodicTask task;
   private final SicknessDetector detector = new SicknessDetector();
@@ -78,8 +80,10 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
       RatisSupervisor<?> supervisor,
       RatisMembership<?> membership,
       RaftRpc rpc,
+      StartupTracker startup,
       Timers timers,
       Executor notifier) {
+    this.startup = startup;
     this.self = self;
     this.supervisor = supervisor;
     this.membership = membership;
@@ -105,6 +109,11 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     ServerCondition reported = report.condition();
     ServerCondition damage = supervisor.repair().condition();
     return damage.isHealthy() || damage.cause() == reported.cause() ? reported : damage;
+  }
+
+  @Override
+  public Startup startup() {
+    return startup.current();
   }
 
   @Override

@@ -109,7 +109,8 @@ final class LogDirectory {
         log,
         last,
         doubtTerm,
-        new LogProgress(Math.min(last, progress.committed()), progress.ledTerm()));
+        new LogProgress(
+            Math.min(last, progress.committed()), progress.ledTerm(), progress.caughtUp()));
   }
 
   /// Returns the term of the doubt, and raises it if entries after `last` or its own record are

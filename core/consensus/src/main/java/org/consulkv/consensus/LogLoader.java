@@ -1,8 +1,10 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Brings the files and the state in memory into agreement before each start of Ratis.
 ///
@@ -12,7 +14,9 @@ final class LogLoader {
   private final SnapshotScheduler<?> snapshots;
   private final Replica<?> replica;
   private final Eligibility eligibility;
+  private final StartupTracker startup;
   private final AtomicLong committed = new AtomicLong(-1);
+  private volatile boolean caughtUp;
   private OptionalLong keep = OptionalLong.empty();
   private boolean loaded;
 
@@ -20,7 +24,9 @@ final class LogLoader {
       LogDirectory directory,
       SnapshotScheduler<?> snapshots,
       Replica<?> replica,
-      Eligibility eligibility) {
+      Eligibility eligibility,
+      StartupTracker startup) {
+    this.startup = startup;
     this.directory = directory;
     this.snapshots = snapshots;
     this.replica = replica;
@@ -51,6 +57,8 @@ final class LogLoader {
     if (loaded) {
       snapshots.restoreReceived();
     } else {
+      var newest = directory.snapshots().newest();
+      startup.restoring(newest.isEmpty() ? 0 : Files.size(newest.get().file()));
       snapshots.restore(files.log().first());
       loaded = true;
     }
@@ -60,12 +68,27 @@ final class LogLoader {
       snapshots.rewrite().join();
     }
     committed.set(files.progress().committed());
+    caughtUp = files.progress().caughtUp();
     eligibility.restore(files.doubtTerm(), files.progress().ledTerm());
+    if (directory.hasOtherVoters()) {
+      startup.replaying(files.progress().committed(), caughtUp);
+    } else {
+      startup.replaying(files.last(), false);
+    }
   }
 
   /// Ratis forgets its commit index in a restart, so the stored one counts too.
-  LogProgress progress(long commitIndex) {
-    return new LogProgress(
-        committed.accumulateAndGet(commitIndex, Math::max), eligibility.ledTerm());
+  ///
+  /// @param node the running server; null if there is none
+  LogProgress progress(@Nullable RaftState node) {
+    if (node != null) {
+      boolean isConfirmed = startup.isConfirmed(); // first, so that the index covers it
+      committed.accumulateAndGet(node.commitIndex(), Math::max);
+      if (isConfirmed) {
+        caughtUp = true;
+      }
+    }
+    boolean hasCaughtUp = caughtUp;
+    return new LogProgress(committed.get(), eligibility.ledTerm(), hasCaughtUp);
   }
 }

@@ -18,14 +18,19 @@ import org.consulkv.base.file.DurableFiles;
 ///
 /// @param committed an entry that was committed and synced here; -1 if none is known
 /// @param ledTerm a term in which this server was the leader; 0 if none is known
-record LogProgress(long committed, long ledTerm) {
-  static final LogProgress UNKNOWN = new LogProgress(-1, 0);
+/// @param caughtUp whether the server had caught up with a leader by the entry `committed`; see
+///   [StartupTracker]
+record LogProgress(long committed, long ledTerm, boolean caughtUp) {
+  static final LogProgress UNKNOWN = new LogProgress(-1, 0, false);
 
   /// They are written in turns, so that a torn write leaves the other one.
   private static final List<String> FILES = List.of("progress", "progress-2");
 
   private static final String COMMITTED = "committed";
   private static final String LED_TERM = "ledTerm";
+
+  /// Missing in the files of release 1.1, whose servers all count as caught up.
+  private static final String CAUGHT_UP = "caughtUp";
 
   private static final int FILE_BYTES = 256;
 
@@ -35,13 +40,15 @@ record LogProgress(long committed, long ledTerm) {
         .map(values ->
             new LogProgress(
                 Long.parseLong(values.getOrDefault(COMMITTED, "-1")),
-                Long.parseLong(values.getOrDefault(LED_TERM, "0"))))
+                Long.parseLong(values.getOrDefault(LED_TERM, "0")),
+                Boolean.parseBoolean(values.getOrDefault(CAUGHT_UP, "true"))))
         .reduce(
             UNKNOWN,
             (one, other) ->
                 new LogProgress(
                     Math.max(one.committed, other.committed),
-                    Math.max(one.ledTerm, other.ledTerm)));
+                    Math.max(one.ledTerm, other.ledTerm),
+                    one.caughtUp || other.caughtUp));
   }
 
   static void delete(Path group) throws IOException {
@@ -57,7 +64,13 @@ record LogProgress(long committed, long ledTerm) {
     Path path = group.resolve(FILES.get(Math.floorMod(turn, FILES.size())));
     String text =
         CheckedProperties.encode(
-            Map.of(COMMITTED, Long.toString(committed), LED_TERM, Long.toString(ledTerm)));
+            Map.of(
+                COMMITTED,
+                Long.toString(committed),
+                LED_TERM,
+                Long.toString(ledTerm),
+                CAUGHT_UP,
+                Boolean.toString(caughtUp)));
     ByteBuffer bytes = ISO_8859_1.encode(text + "\n".repeat(FILE_BYTES - text.length()));
     try (var file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (bytes.hasRemaining()) {

@@ -68,7 +68,7 @@ final class RatisLauncher<R> {
             failed.getCause());
       }
     } else {
-      long committed = started.restoreCommitIndex(loader.progress(-1).committed());
+      long committed = started.restoreCommitIndex(loader.progress(null).committed());
       // `events` report a failure.
       var _ =
           CompletableFuture.anyOf(replica.reached(committed), ready.exceptionally(_ -> false))

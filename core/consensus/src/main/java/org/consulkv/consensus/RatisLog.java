@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -29,6 +30,8 @@ import org.consulkv.ports.StateMachine;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.RpcMethods;
 
 /// The replicated log, based on Apache Ratis: every acknowledged command is on the disks of a
@@ -38,6 +41,8 @@ import org.consulkv.ports.rpc.RpcMethods;
 public final class RatisLog<R> implements ReplicatedLog<R> {
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
+  private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(100);
+
   private final Batcher<R> batcher;
   private final DiskSpaceGuard disk;
   private final RaftRpc rpc;
@@ -46,6 +51,9 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
   private final RatisMembership<R> membership;
   private final ReadIndex readIndex;
   private final HealthMonitor health;
+  private final StartupTracker startup;
+  private final PeriodicTask catchUp;
+  private final CompletableFuture<Void> opened = new CompletableFuture<>();
   private final SystemTimers timers = new SystemTimers();
 
   /// `timers` are too coarse, and must not wait for Ratis: they detect that it hangs.
@@ -81,7 +89,12 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
               stopApplying();
               fatal.accept(broken);
             });
-    this.supervisor = new RatisSupervisor<>(config, replica, disk, leadership, rpc, timers);
+    this.startup = new StartupTracker(replica);
+    leadership.add(_ -> startup.confirm()); // the first change is always a gain
+    this.catchUp =
+        new PeriodicTask("catch_up", timers, Backoff.fixed(CATCH_UP_PAUSE), _ -> tryToCatchUp());
+    this.supervisor =
+        new RatisSupervisor<>(config, replica, disk, leadership, rpc, startup, timers);
     this.membership = new RatisMembership<>(supervisor::node, batcher);
     this.readIndex =
         new ReadIndex(
@@ -93,25 +106,25 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
             Duration.ofMillis(RatisSettings.electionMillis(config.raftMultiplier())));
     readIndex.registerMethods(rpc.methods());
     this.health =
-        new HealthMonitor(config.id(), supervisor, membership, rpc, timers, leadershipThread);
+        new HealthMonitor(
+            config.id(), supervisor, membership, rpc, startup, timers, leadershipThread);
     rpc.methods()
         .onStream(
             StateTransfer.METHOD,
             new StateTransfer(supervisor::node, replica, readIndex, rpc.reports())::send);
   }
 
-  /// Verifies and repairs the files in the directory, restores the state machine from the newest
-  /// snapshot, and joins the Raft group. A sole voter leads when this returns.
+  /// Binds the server port and returns. Another thread then verifies and repairs the files in the
+  /// directory, restores the state machine, and joins the Raft group: see [#opened]. Until then,
+  /// the log behaves as one without a leader.
   ///
   /// @param fatal notified if applying a command failed; the log is closed by then and the node
   ///   must stop
   /// @param addresses current addresses of the other servers
   /// @param methods served on the server port; the log adds its own, whose names start with `raft.`
   /// @param peerFilter decides which servers belong to the same cluster
-  /// @throws DamagedLogException if acknowledged commands may be missing, and no other server has
-  ///   them
-  /// @throws IOException if the directory cannot be used or the port is in use
-  public static <R> RatisLog<R> open(
+  /// @throws IOException if the directory cannot be created or the port is in use
+  public static <R> RatisLog<R> start(
       RatisLogConfig config,
       StateMachine<R> machine,
       Consumer<? super Throwable> fatal,
@@ -126,16 +139,19 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
         .start(ManagementFactory::getPlatformMBeanServer);
     Files.createDirectories(config.directory());
     RaftRpc rpc = RaftRpc.open(config, addresses, methods, peerFilter);
-    return open(config, machine, fatal, rpc, DiskSpaceGuard.of(config.directory()));
+    var log = new RatisLog<>(config, machine, fatal, rpc, DiskSpaceGuard.of(config.directory()));
+    Thread.ofPlatform().daemon().name("raft-start").start(log::load);
+    return log;
   }
 
-  /// The same for a server that knows the addresses of others only from the configuration in its
-  /// log.
+  /// As [#start], for a server that knows the addresses of others only from the configuration in
+  /// its log. Waits until it is [#opened], and throws the error of that.
   public static <R> RatisLog<R> open(
       RatisLogConfig config, StateMachine<R> machine, Consumer<? super Throwable> fatal)
       throws IOException {
-    return open(
-        config, machine, fatal, _ -> Optional.empty(), new RpcMethods(), RaftPeerFilter.NONE);
+    return start(
+            config, machine, fatal, _ -> Optional.empty(), new RpcMethods(), RaftPeerFilter.NONE)
+        .awaitOpened();
   }
 
   static <R> RatisLog<R> open(
@@ -146,14 +162,48 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
       DiskSpaceGuard disk)
       throws IOException {
     var log = new RatisLog<>(config, machine, fatal, rpc, disk);
+    log.load();
+    return log.awaitOpened();
+  }
+
+  private void load() {
     try {
-      log.supervisor.start();
-      log.health.start();
-      return log;
-    } catch (IOException | RuntimeException e) {
-      log.close();
-      throw e;
+      supervisor.start();
+      health.start();
+      catchUp.start();
+      opened.complete(null);
+    } catch (IOException | RuntimeException | Error e) {
+      opened.completeExceptionally(e);
     }
+  }
+
+  private RatisLog<R> awaitOpened() throws IOException {
+    try {
+      opened.join();
+      return this;
+    } catch (CompletionException failed) {
+      close();
+      if (failed.getCause() instanceof IOException known) {
+        throw known;
+      }
+      throw failed;
+    }
+  }
+
+  /// Completes when the files are loaded and Ratis runs, or waits for a repair. A sole voter leads
+  /// by then, unless its log takes long to replay.
+  ///
+  /// @return fails with a [DamagedLogException] if acknowledged commands may be missing and no
+  ///   other server has them, or with another `IOException` if the directory cannot be used. The
+  ///   log must still be closed then
+  public CompletableFuture<Void> opened() {
+    return opened.copy();
+  }
+
+  /// Asks for a read barrier until one succeeds, so that the confirmation needs no client.
+  private CompletableFuture<Duration> tryToCatchUp() {
+    return AsyncErrors.attempt(() -> startup.isConfirmed() ? DONE : readBarrier())
+        .handle((_, noLeader) -> noLeader == null ? PeriodicTask.UNTIL_WOKEN : CATCH_UP_PAUSE);
   }
 
   /// Starts a cluster on a log that was opened without members, with this server as the only voter.
@@ -178,15 +228,25 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
 
   @Override
   public CompletableFuture<Void> readBarrier() {
-    if (supervisor.isSoleVoter()) {
-      return DONE; // everything that was acknowledged is applied here
-    }
-    return readIndex.barrier();
+    // A sole voter has applied everything that was acknowledged.
+    CompletableFuture<Void> barrier = supervisor.isSoleVoter() ? DONE : readIndex.barrier();
+    return startup.isConfirmed() ? barrier : barrier.thenRun(startup::confirm);
   }
 
   @Override
   public CompletableFuture<Boolean> tryReadBarrier() {
-    return leads() ? readBarrier().thenApply(_ -> true) : readIndex.tryBarrier();
+    if (leads()) {
+      return readBarrier().thenApply(_ -> true);
+    }
+    CompletableFuture<Boolean> barrier = readIndex.tryBarrier();
+    return startup.isConfirmed()
+        ? barrier
+        : barrier.thenApply(isCurrent -> {
+          if (isCurrent) {
+            startup.confirm();
+          }
+          return isCurrent;
+        });
   }
 
   @Override
@@ -269,9 +329,12 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     return supervisor.compact();
   }
 
+  /// Waits until the log is [#opened]: an interrupted read would look like a damaged file.
   @Override
   public void close() {
+    var _ = opened.exceptionally(_ -> null).join();
     stop("the log is closed");
+    catchUp.close();
     health.close();
     supervisor.close();
     rpc.close();

@@ -1,7 +1,6 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,7 +15,6 @@ import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
-import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +55,8 @@ final class RatisSupervisor<R> {
   /// The running server; null while the log is not writable.
   private volatile @Nullable RatisNode<R> node;
 
-  /// Set when the log failed or was closed; applies while there is no server.
-  private volatile @Nullable Outage outage;
+  /// Applies while there is no server.
+  private volatile Outage outage;
 
   /// Why the log is closed, if its disk is the reason.
   private volatile ServerCondition failure = ServerCondition.HEALTHY;
@@ -84,6 +82,7 @@ final class RatisSupervisor<R> {
       DiskSpaceGuard disk,
       LeadershipNotifier leadership,
       RaftRpc rpc,
+      StartupTracker startup,
       Timers timers) {
     this.config = config;
     this.replica = replica;
@@ -101,10 +100,18 @@ final class RatisSupervisor<R> {
             config.snapshots(),
             this::purge,
             config.observer());
-    loader = new LogLoader(directory, snapshots, replica, rpc.eligibility());
+    loader = new LogLoader(directory, snapshots, replica, rpc.eligibility(), startup);
     launcher = new RatisLauncher<>(config, replica, directory, loader, rpc);
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
+    outage = beforeStart();
+  }
+
+  /// The status according to the files.
+  private Outage beforeStart() {
+    long term = directory.metadata().term().orElse(0);
+    return new Outage(
+        RatisPeers.stopped(config.id(), directory.peers(), term), false, notStarted());
   }
 
   /// Verifies the log files, restores the newest snapshot, and joins the Raft group. A server of a
@@ -120,13 +127,8 @@ final class RatisSupervisor<R> {
       if (!canRecoverFrom(e)) {
         throw e instanceof IOException known ? known : new IOException(e.getMessage(), e);
       }
-      List<Peer> peers = directory.peers();
-      peers.forEach(peer -> rpc.addConfiguredAddress(peer.id(), peer.address()));
-      outage =
-          new Outage(
-              RatisPeers.stopped(config.id(), peers, directory.metadata().term().orElse(0)),
-              false,
-              notStarted());
+      directory.peers().forEach(peer -> rpc.addConfiguredAddress(peer.id(), peer.address()));
+      outage = beforeStart();
       notReopened(
           loader.isLoaded() || e instanceof DamagedLogException
               ? e
@@ -163,8 +165,7 @@ final class RatisSupervisor<R> {
   }
 
   LogProgress progress() {
-    RatisNode<R> current = node;
-    return loader.progress(current == null ? -1 : current.commitIndex());
+    return loader.progress(node);
   }
 
   /// Stops Ratis, and replaces the state by that of the leader. Does not block.
@@ -191,11 +192,10 @@ final class RatisSupervisor<R> {
 
   void submit(Batch<R> batch) {
     RatisNode<R> current = node;
-    Outage now = outage;
     if (current != null) {
       current.submit(batch);
     } else {
-      batch.fail(now == null ? notStarted() : now.refusal());
+      batch.fail(outage.refusal());
     }
   }
 
@@ -206,8 +206,7 @@ final class RatisSupervisor<R> {
     if (current != null) {
       return current.isSoleVoter() && current.leads();
     }
-    Outage now = outage;
-    return !closed && now != null && now.soleVoter();
+    return !closed && outage.soleVoter();
   }
 
   /// The running server; null if there is none.
@@ -222,14 +221,9 @@ final class RatisSupervisor<R> {
 
   LogStatus status() {
     RatisNode<R> current = node;
-    Outage now = outage;
-    if (current != null) {
-      return current.status(snapshots.newest().getTerm(), snapshots.newest().getIndex());
-    }
-    if (now != null) {
-      return now.lastStatus();
-    }
-    throw notStarted();
+    return current == null
+        ? outage.lastStatus()
+        : current.status(snapshots.newest().getTerm(), snapshots.newest().getIndex());
   }
 
   CompletableFuture<Void> compact() {
@@ -341,7 +335,7 @@ final class RatisSupervisor<R> {
 
   /// Closes a server whose log failed and starts another one.
   private void replace(RatisNode<R> failed) {
-    boolean alone = outage != null && outage.soleVoter();
+    boolean alone = outage.soleVoter();
     if (!alone) {
       leadership.update(false);
     }

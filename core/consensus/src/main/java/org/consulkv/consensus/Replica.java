@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ final class Replica<R> {
   private volatile TermIndex applied = TermIndex.INITIAL_VALUE;
   private volatile long commands;
   private volatile @Nullable Restored restored;
+  private final AtomicLong restoredBytes = new AtomicLong();
   private final AppliedBytes bytes = new AppliedBytes();
 
   /// Futures that complete when an entry is applied, by its index.
@@ -54,6 +56,11 @@ final class Replica<R> {
     return restored;
   }
 
+  /// How much of its file the current or last restore has read.
+  long restoredBytes() {
+    return restoredBytes.get();
+  }
+
   /// The last applied entry.
   TermIndex applied() {
     return applied;
@@ -62,6 +69,11 @@ final class Replica<R> {
   /// Number of commands applied since this process started.
   long commands() {
     return commands;
+  }
+
+  /// Whether the state has no command yet.
+  boolean isEmpty() {
+    return commands == 0 && restored == null;
   }
 
   /// See [StateMachine#stagedBytes].
@@ -149,8 +161,9 @@ final class Replica<R> {
   }
 
   void restore(SnapshotFiles.Snapshot snapshot) throws IOException {
+    restoredBytes.set(0);
     lock.lock();
-    try (var in = snapshot.open()) {
+    try (var in = snapshot.open(restoredBytes::addAndGet)) {
       machine.restore(in);
       applied = snapshot.at();
       restored = new Restored(snapshot, commands, bytes.total());

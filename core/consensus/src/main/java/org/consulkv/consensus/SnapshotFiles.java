@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,12 +57,13 @@ final class SnapshotFiles {
   record Snapshot(Path file, TermIndex at) {
     /// Opens the state, without the trailer.
     ///
+    /// @param progress receives the length of each piece that is read from the file
     /// @throws IOException if the file cannot be read, is truncated, or its checksum is wrong
-    InputStream open() throws IOException {
+    InputStream open(LongConsumer progress) throws IOException {
       verify(Files::newInputStream);
-      return new BoundedInputStream(
-          new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES),
-          Files.size(file) - TRAILER_BYTES);
+      long stateBytes = Files.size(file) - TRAILER_BYTES;
+      return new BufferedInputStream(
+          new BoundedInputStream(Files.newInputStream(file), stateBytes, progress), BUFFER_BYTES);
     }
 
     void verify(DirectInput.Opener opener) throws IOException {
@@ -72,7 +74,7 @@ final class SnapshotFiles {
       var checksum = new CRC32C();
       try (var raw = new BufferedInputStream(opener.open(file), BUFFER_BYTES);
           var in = new DataInputStream(raw)) {
-        new CheckedInputStream(new BoundedInputStream(raw, stateBytes), checksum)
+        new CheckedInputStream(new BoundedInputStream(raw, stateBytes, _ -> {}), checksum)
             .transferTo(OutputStream.nullOutputStream());
         boolean intact =
             in.readLong() == stateBytes
@@ -221,11 +223,13 @@ final class SnapshotFiles {
 
   /// Reads a stream up to a given length.
   private static final class BoundedInputStream extends FilterInputStream {
+    private final LongConsumer progress;
     private long left;
 
-    BoundedInputStream(InputStream in, long length) {
+    BoundedInputStream(InputStream in, long length, LongConsumer progress) {
       super(in);
       this.left = length;
+      this.progress = progress;
     }
 
     @Override
@@ -236,6 +240,7 @@ final class SnapshotFiles {
       int next = super.read();
       if (next >= 0) {
         left--;
+        progress.accept(1);
       }
       return next;
     }
@@ -248,6 +253,7 @@ final class SnapshotFiles {
       int count = super.read(target, offset, (int) Math.min(length, left));
       if (count > 0) {
         left -= count;
+        progress.accept(count);
       }
       return count;
     }

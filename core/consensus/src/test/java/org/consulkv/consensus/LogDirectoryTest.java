@@ -43,7 +43,7 @@ class LogDirectoryTest {
 
   @Test
   void doubtsALogThatLostWholeEntriesEvenIfTheRecordOfThatIsDamaged() throws IOException {
-    new LogProgress(3, 0).write(group, 0);
+    new LogProgress(3, 0, true).write(group, 0);
     files.segments().truncateAfter(2);
     assertThat(files.check().doubtTerm()).isEqualTo(1);
     LogProgress.delete(group);
@@ -55,9 +55,9 @@ class LogDirectoryTest {
   @ValueSource(ints = {512, 719, 1020})
   void theBlankEndOfASectorIsATornWriteOnlyAfterWhatWasSynced(int from) throws IOException {
     blank(from, 1024);
-    new LogProgress(2, 0).write(group, 0);
+    new LogProgress(2, 0, true).write(group, 0);
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
-    new LogProgress(1, 0).write(group, 0);
+    new LogProgress(1, 0, true).write(group, 0);
     LogDirectory.Checked checked = files.check();
     assertThat(checked.log().last()).isEqualTo(1);
     assertThat(checked.doubtTerm()).isEqualTo(1);
@@ -67,7 +67,7 @@ class LogDirectoryTest {
   @CsvSource({"1021, 1024", "512, 1023", "1022, 1500"})
   void otherZerosBeforeIntactEntriesAreDamage(int from, int to) throws IOException {
     blank(from, to);
-    new LogProgress(1, 0).write(group, 0);
+    new LogProgress(1, 0, true).write(group, 0);
     assertThatThrownBy(files::check).isInstanceOf(DamagedLogException.class);
   }
 
@@ -103,8 +103,8 @@ class LogDirectoryTest {
 
   @Test
   void aTornRecordOfProgressLeavesThePreviousOne() throws IOException {
-    new LogProgress(2, 0).write(group, 1);
-    new LogProgress(3, 0).write(group, 2);
+    new LogProgress(2, 0, true).write(group, 1);
+    new LogProgress(3, 0, true).write(group, 2);
     assertThat(files.progress().committed()).isEqualTo(3);
     Files.writeString(group.resolve("progress"), "comm");
     assertThat(files.progress().committed()).isEqualTo(2);

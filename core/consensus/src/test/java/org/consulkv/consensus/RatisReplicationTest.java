@@ -107,6 +107,8 @@ class RatisReplicationTest {
     leader.commit("a");
     Await.until(
         () -> servers.all().stream().allMatch(s -> s.stateMachine().commands().contains("a")));
+    // Until then, a server asks for barriers by itself.
+    Await.until(() -> servers.all().stream().allMatch(s -> s.log().health().startup().hasState()));
     for (RestartableLog server : servers.all()) {
       int confirmationsBefore = leader.traffic().received();
       var barriers = new ArrayList<CompletableFuture<Void>>();

@@ -32,6 +32,11 @@ public interface LogHealth {
   /// The condition of this server. Cheap enough to call for every request.
   ServerCondition condition();
 
+  /// How far this server has come since its start. Cheap enough to call for every request.
+  default Startup startup() {
+    return Startup.CONFIRMED;
+  }
+
   /// The conditions that other members of the Raft group reported in the last seconds, by node id.
   /// Every server knows them, also without a leader. Servers of release 1.0.0 report none.
   Map<String, ServerCondition> peers();

@@ -125,7 +125,7 @@ public final class Server implements AutoCloseable {
     var upgrade =
         new StateUpgrade(log, store::snapshot, leaderWait, context.pool(), context.calls());
     var stamper = new CommandStamper(store::snapshot, clock, randomSource, config.limits());
-    store.observeClock(stamper::observe);
+    store.observeClock(unlessLoading(stamper::observe));
     var queue =
         new CommandQueue(log::propose, new Account(HeapShare.LOG_QUEUE::bytes), clock, timers);
     writes = new CommandProposer(log, queue, store::snapshot, memory, upgrade, stamper, leaderWait);
@@ -218,11 +218,12 @@ public final class Server implements AutoCloseable {
     var endedSessions = new EndedSessions(sessions::ended, lockDelays::start);
     var pinnedRows = new PinnedRows(OutputBudget.PROCESS);
     store.observeTrees(pinnedRows::removed);
-    store.observe(change -> {
-      pinnedRows.changed(change);
-      endedSessions.changed(change);
-      reconciler.changed(change);
-    });
+    store.observe(
+        unlessLoading(change -> {
+          pinnedRows.changed(change);
+          endedSessions.changed(change);
+          reconciler.changed(change);
+        }));
     var autopilotConfig =
         new AutopilotConfigStore(writes, store::snapshot, timers, context.autopilot());
     replicas =
@@ -296,6 +297,15 @@ public final class Server implements AutoCloseable {
             autopilot,
             autopilotConfig,
             new ViewHistory(HeapShare.VIEWS::bytes));
+  }
+
+  /// Hides the commands that the log replays at the start: they are old, and must start no timer.
+  private <T> Consumer<T> unlessLoading(Consumer<T> observer) {
+    return event -> {
+      if (!log.health().startup().isLoading()) {
+        observer.accept(event);
+      }
+    };
   }
 
   /// Starts a server without other agents.

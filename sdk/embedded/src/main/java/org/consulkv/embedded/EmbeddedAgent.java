@@ -85,6 +85,7 @@ public final class EmbeddedAgent implements AutoCloseable {
       stopActions.push(http::close);
       agent.onReload(http::prepare);
       stopActions.push(DnsServer.start(agent, clock, random)::close);
+      agent.awaitStart();
       agent.rpc().setStarting(false);
     } catch (IOException | RuntimeException | Error e) {
       close();

@@ -16,6 +16,7 @@ import org.consulkv.node.acl.AclCalls.TokenSecret;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResolvedToken;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Resolves tokens on a client agent by calling servers, and caches the answers for
 /// `acl.token_ttl`. While no server answers, `acl.down_policy` decides:
 ///
-/// - `allow` permits everything, `deny` nothing.
-/// - `extend-cache` uses the last answer, however old; without one it permits nothing.
+/// - `allow` permits everything, `deny` refuses every request.
+/// - `extend-cache` uses the last answer, however old; without one it refuses the request.
 /// - `async-cache` does the same, and also uses an old answer while a server is asked for a new
 ///   one.
 ///
@@ -245,8 +246,8 @@ public final class RemoteTokens implements TokenSource {
   private Answer withoutServers(Known token) {
     return switch (downPolicy) {
       case "allow" -> ALLOWS_EVERYTHING;
-      case "deny" -> ALLOWS_NOTHING;
-      default -> token.answer == null ? ALLOWS_NOTHING : token.answer;
+      case "deny" -> throw new UnverifiedTokenException();
+      default -> Optional.ofNullable(token.answer).orElseThrow(UnverifiedTokenException::new);
     };
   }
 

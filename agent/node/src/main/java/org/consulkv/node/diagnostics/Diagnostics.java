@@ -20,6 +20,10 @@ public interface Diagnostics {
   /// Whether this agent can check tokens without a leader.
   boolean storesTokens();
 
+  /// How far a starting server has come in loading or fetching its data; otherwise empty. Everybody
+  /// may read it.
+  String loading();
+
   /// Lets each server of the datacenter examine itself.
   ///
   /// @param token needs `operator:read`, which each server checks

@@ -31,6 +31,7 @@ import org.consulkv.node.takeover.ConsulAgentMonitor;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.Startup;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ConditionReport;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: guarded by its own lock; an examination runs on a virtual thread.
 public final class DiagnosticsCollector implements Diagnostics {
+  private static final String LOADING = "loading-data";
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
@@ -166,6 +168,9 @@ public final class DiagnosticsCollector implements Diagnostics {
     if (!own.isHealthy()) {
       faults.add(ConditionReport.word(own.cause()));
     }
+    if (!loading().isEmpty()) {
+      faults.add(LOADING);
+    }
     if (server.filter(it -> !it.conditions().absent(own).isEmpty()).isPresent()) {
       faults.add("awaits-voters");
     }
@@ -174,7 +179,19 @@ public final class DiagnosticsCollector implements Diagnostics {
 
   @Override
   public boolean storesTokens() {
-    return server.filter(it -> it.conditions().health().condition().hasValidState()).isPresent();
+    return server.filter(it -> it.replica().hasValidState()).isPresent();
+  }
+
+  /// A server that waits for a leader makes no progress, and the missing leader is the finding.
+  @Override
+  public String loading() {
+    return server
+        .filter(it -> it.conditions().health().condition().isHealthy())
+        .map(it -> it.conditions().health().startup())
+        .filter(startup ->
+            startup.isLoading() || (!startup.hasState() && server.get().leader().isPresent()))
+        .map(Startup::description)
+        .orElse("");
   }
 
   private AgentDiagnostics examine() {
@@ -209,7 +226,7 @@ public final class DiagnosticsCollector implements Diagnostics {
         reached.join(),
         agentToken.join(),
         dnsToken.join(),
-        server.map(DiagnosticsCollector::conditions).orElse(List.of()),
+        server.map(this::conditions).orElse(List.of()),
         links.cluster().joinError(),
         ownFaults());
   }
@@ -222,10 +239,17 @@ public final class DiagnosticsCollector implements Diagnostics {
     return listed.copy();
   }
 
-  private static List<Condition> conditions(Server server) {
-    return server.conditions().sick().values().stream()
-        .map(it ->
-            new Condition(it.node(), ConditionReport.word(it.cause()), it.detail(), it.awaited()))
+  private List<Condition> conditions(Server server) {
+    String progress = loading();
+    return Stream.concat(
+            server.conditions().sick().values().stream()
+                .map(it ->
+                    new Condition(
+                        it.node(), ConditionReport.word(it.cause()), it.detail(), it.awaited())),
+            progress.isEmpty()
+                ? Stream.empty()
+                : Stream.of(
+                    new Condition(server.config().nodeName(), LOADING, progress, List.of())))
         .toList();
   }
 

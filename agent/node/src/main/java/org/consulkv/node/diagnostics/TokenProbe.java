@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
-import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
@@ -58,7 +58,7 @@ public record TokenProbe(AgentTokens tokens, Supplier<Optional<TokenSource>> sou
             boolean permitted = source.authenticate(secret).has(needed);
             // Without a confirmation, these are the permissions of acl.down_policy.
             return !confirmed ? UNCONFIRMED : permitted ? OK : "denied";
-          } catch (ApiException _) {
+          } catch (UnknownTokenException _) {
             return "unknown";
           }
         })

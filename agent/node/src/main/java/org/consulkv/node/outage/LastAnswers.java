@@ -154,7 +154,7 @@ public final class LastAnswers {
     return verdict;
   }
 
-  /// A server that was started during an outage has no leader, and may have no data at all.
+  /// A server that was started during an outage has no leader, and may have old data.
   private boolean isBehindLastAnswer(Id id, Verdict verdict) {
     if (!(verdict instanceof Keep(Duration serverAge)) || serverAge.compareTo(AGE_TOLERANCE) <= 0) {
       return false;

@@ -7,10 +7,11 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 
 /// A call to the leader, which is retried while there is none.
 final class LeaderCall extends RetryingCall<Optional<Bytes>> {
-  static final String NO_LEADER = "No cluster leader";
+  static final String NO_LEADER = LogErrors.NO_LEADER;
 
   private final Leadership leadership;
 

@@ -12,6 +12,7 @@ import org.consulkv.node.router.ServerSelector.Choice;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.jspecify.annotations.Nullable;
 
 /// A call to any server of a datacenter. If a server does not answer, the next one is tried at
@@ -33,6 +34,9 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   /// Whether one of the `tried` servers has answered.
   private boolean hasReached;
+
+  /// Whether a server has answered that it needs a leader.
+  private boolean lacksLeader;
 
   /// @param noServersMessage the error message if there is no server
   ServerCall(Router router, String datacenter, String noServersMessage, RoutedCall routedCall) {
@@ -67,7 +71,7 @@ final class ServerCall extends RetryingCall<Bytes> {
     hasReached = false;
     RpcException cause = unknownMethod;
     unknownMethod = null;
-    retryOrFail(noServersMessage, ErrorKind.REFUSED, cause);
+    retryOrFail(lacksLeader ? LogErrors.NO_LEADER : noServersMessage, ErrorKind.REFUSED, cause);
   }
 
   private void send(CompletableFuture<Bytes> call, Choice choice) {
@@ -99,6 +103,7 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   @Override
   void attemptFailed(RpcException failure) {
+    lacksLeader |= failure.reason() == RpcException.Reason.NO_LEADER;
     if (RpcErrors.isUnknownMethod(failure)) {
       unknownMethod = failure;
     }

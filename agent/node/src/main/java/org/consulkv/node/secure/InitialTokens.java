@@ -72,10 +72,11 @@ final class InitialTokens {
   }
 
   private CompletableFuture<Duration> step() {
-    if (server.replica().prefersLeader()) {
+    boolean isDamaged = !server.conditions().health().condition().hasValidState();
+    if (server.replica().prefersLeader() || !(isDamaged || server.replica().hasValidState())) {
       return CompletableFuture.completedFuture(POLL_INTERVAL);
     }
-    if (!server.replica().hasValidState() || read(new TokenReads.IsBootstrapped())) {
+    if (isDamaged || read(new TokenReads.IsBootstrapped())) {
       done.run();
       return CompletableFuture.completedFuture(DONE_INTERVAL);
     }

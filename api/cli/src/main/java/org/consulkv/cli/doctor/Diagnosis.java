@@ -125,8 +125,12 @@ final class Diagnosis {
 
   private void publicFaults() {
     for (String fault : facts.faults()) {
+      Problem problem = Sickness.problem(fault);
       report.cause(
-          Sickness.problem(fault), "this agent reports " + fault + "; its log has details");
+          problem,
+          problem == Problem.SERVER_LOADING
+              ? "this server is " + facts.loading()
+              : "this agent reports " + fault + "; its log has details");
     }
     if (facts.faults().isEmpty()) {
       unanswered();

@@ -42,6 +42,7 @@ final class Examination {
   /// @param health autopilot's view
   /// @param leaderError why the agent could not ask a server for the leader
   /// @param faults of an agent whose vitals could not be read
+  /// @param loading the progress of such an agent, if it is a server that is still starting
   record Facts(
       Optional<JsonObject> agent,
       Optional<String> leader,
@@ -49,7 +50,8 @@ final class Examination {
       Optional<JsonObject> health,
       List<JsonObject> members,
       String leaderError,
-      List<String> faults) {}
+      List<String> faults,
+      String loading) {}
 
   Examination(Client client, Report report) {
     this.client = client;
@@ -93,7 +95,15 @@ final class Examination {
                     Examination::object));
     List<String> faults = open.list("Faults").stream().map(JsonObject::textOf).toList();
     return Optional.of(
-        new Facts(agent, leader, servers, health, members(agent), leaderError, faults));
+        new Facts(
+            agent,
+            leader,
+            servers,
+            health,
+            members(agent),
+            leaderError,
+            faults,
+            open.text("Loading")));
   }
 
   private Response askForLeader() {
@@ -180,6 +190,10 @@ final class Examination {
         return Optional.of(reader.apply(response));
       }
       ClientError error = response.unexpected();
+      if (leaderless && !rule.isEmpty() && error.text().contains("No cluster leader")) {
+        skipUnverifiable();
+        return Optional.empty();
+      }
       if (response.status() == 403 && !rule.isEmpty()) {
         boolean unknown = error.text().contains("ACL not found");
         if (unverifiable || (leaderless && unknown)) {

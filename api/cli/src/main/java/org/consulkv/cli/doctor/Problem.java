@@ -149,6 +149,12 @@ enum Problem {
       """
       Keep the other servers running until it has finished, and check its disk.\
       """),
+  SERVER_LOADING(
+      "A server is still loading its data",
+      """
+      Wait until /v1/agent/ready returns 200, and keep the other servers running. Another
+      restart would begin again.\
+      """),
   DAMAGE_REPAIRED(
       "A server has recently repaired damaged data",
       """

@@ -48,6 +48,7 @@ final class Sickness {
       case "disk-errors" -> Problem.DISK_FAILING;
       case "full-disk" -> Problem.DISK_FULL;
       case "low-memory" -> Problem.MEMORY_FULL;
+      case "loading-data" -> Problem.SERVER_LOADING;
       case "stuck-apply" -> Problem.APPLY_STUCK;
       case "damaged-files" -> Problem.FILES_DAMAGED;
       case "diverged-state" -> Problem.DATA_DIFFERS;

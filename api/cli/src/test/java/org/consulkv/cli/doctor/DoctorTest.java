@@ -218,6 +218,7 @@ class DoctorTest {
         new Case("critical apply-stuck s3", t -> t.sick("stuck-apply")),
         new Case("critical data-differs s3", t -> t.sick("diverged-state")),
         new Case("critical server-repairing s3", t -> t.sick("fetching-state")),
+        new Case("critical server-loading s3", t -> t.sick("loading-data")),
         new Case(
             "warning damage-repaired s1",
             t -> t.server(0).object("Disk").put("RepairedMillis", NOW)),

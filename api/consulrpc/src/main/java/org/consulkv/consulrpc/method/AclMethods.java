@@ -204,7 +204,7 @@ final class AclMethods {
     return call.follow(refreshed.handle((_, _) -> server.replica().isUnconfirmed()))
         .thenCompose(unconfirmed -> {
           if (unconfirmed) {
-            throw call.methods.unconfirmed();
+            throw server.replica().refusal();
           }
           return call.readNow(own, TOKEN);
         });

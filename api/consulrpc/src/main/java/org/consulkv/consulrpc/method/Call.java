@@ -188,11 +188,6 @@ final class Call extends CallRequest implements Admission {
         && kind != ErrorKind.FORBIDDEN
         && (gate.isStopping() || gate.isDiverting())) {
       error = new RpcException(Reason.UNREACHABLE, "this server is stopping or not healthy", error);
-    } else if (AsyncErrors.cause(failure) instanceof ApiException
-        && kind == ErrorKind.FORBIDDEN
-        && methods.server.replica().isUnconfirmed()) {
-      // An agent caches a denial, and ends the configuration of a proxy for it.
-      error = methods.unconfirmed();
     }
     running.completeExceptionally(error);
   }

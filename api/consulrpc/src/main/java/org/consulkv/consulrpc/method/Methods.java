@@ -151,12 +151,6 @@ final class Methods {
     }
   }
 
-  /// The error in place of a denial, while this server may lack the tokens. It makes an agent try
-  /// another server.
-  RpcException unconfirmed() {
-    return new RpcException(Reason.UNREACHABLE, "this server has not caught up with a leader yet");
-  }
-
   /// The values that the reply to a query reports.
   ReplicaStatus.Contact contact(Freshness freshness) {
     return freshness == Freshness.CURRENT ? Answer.CURRENT : server.replica().contact();

@@ -184,6 +184,11 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   }
 
   @Override
+  public boolean returnToSender() {
+    return completeIf(delegate.returnToSender());
+  }
+
+  @Override
   public boolean returnForStreaming() {
     return completeIf(delegate.returnForStreaming());
   }

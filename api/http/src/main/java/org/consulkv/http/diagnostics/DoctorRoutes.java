@@ -134,6 +134,7 @@ public record DoctorRoutes(Diagnostics diagnostics) {
     request.json(json -> {
       json.writeStartObject();
       json.writeBooleanField("StoresTokens", diagnostics.storesTokens());
+      json.writeStringField("Loading", diagnostics.loading());
       json.writeFieldName("Faults");
       TEXTS.write(json, faults);
       json.writeEndObject();

@@ -28,6 +28,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.jspecify.annotations.Nullable;
 
 /// A request that another agent forwarded, with its response in one message.
@@ -215,6 +216,12 @@ final class ForwardedExchange implements Exchange {
     if (answer.isCancelled()) {
       onClientDisconnected();
     }
+  }
+
+  @Override
+  public boolean returnToSender() {
+    answer.completeExceptionally(new RpcException(Reason.NO_LEADER, LogErrors.NO_LEADER));
+    return true;
   }
 
   @Override

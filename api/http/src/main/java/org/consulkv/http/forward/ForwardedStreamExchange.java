@@ -21,6 +21,7 @@ import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.error.LogErrors;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long.
 ///
@@ -128,6 +129,12 @@ final class ForwardedStreamExchange implements Exchange {
   /// Ignored: if the other agent disconnects, writing the response fails.
   @Override
   public void setPending(PendingResponse answer) {}
+
+  @Override
+  public boolean returnToSender() {
+    answer.completeExceptionally(new RpcException(Reason.NO_LEADER, LogErrors.NO_LEADER));
+    return true;
+  }
 
   @Override
   public boolean returnForRetry() {

@@ -23,9 +23,12 @@ import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Destination;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Forward;
 import org.consulkv.server.engine.log.ReplicaStatus;
@@ -81,6 +84,8 @@ public final class RequestForwarder implements Forwarder {
   @Override
   public Forward of(ApiRequest request) {
     return new Forward() {
+      private boolean hasAskedOthers;
+
       @Override
       public boolean knows(String datacenter) {
         return router.knows(datacenter);
@@ -117,6 +122,22 @@ public final class RequestForwarder implements Forwarder {
         sendToLeader(request, true, waits, here);
       }
 
+      // The other servers are asked once. After that the request waits for this one, which loads
+      // its files or learns of a leader meanwhile.
+      @Override
+      public boolean toOtherServer(Runnable again) {
+        if (request.exchange().returnToSender()) {
+          return true;
+        }
+        if (hasAskedOthers || streams(request)) {
+          awaitState(request, again);
+        } else {
+          hasAskedOthers = true;
+          askOtherServers(request, again);
+        }
+        return true;
+      }
+
       @Override
       public boolean retry(Runnable here) {
         return request.exchange().returnForRetry()
@@ -127,6 +148,36 @@ public final class RequestForwarder implements Forwarder {
                     () -> request.exchange().loop().execute(() -> toLeader(here))));
       }
     };
+  }
+
+  private void askOtherServers(ApiRequest request, Runnable again) {
+    RoutedCall call = routedCall(request, false, request.startNanos()).withoutWaiting();
+    CompletableFuture<Bytes> answer = inTurn(request, call, router::toServer);
+    cancelOnDisconnect(request, answer);
+    AsyncErrors.whenDone(
+        answer,
+        (found, failure) -> {
+          if (failure == null) {
+            relay(request, found, relayFrom(router.anyServer()));
+          } else if (RpcErrors.isOutage(failure)
+              && ApiErrors.asApi(failure).kind() == ErrorKind.REFUSED) {
+            request.exchange().loop().execute(again); // no server has executed it
+          } else if (!answer.isCancelled()) {
+            request.sendError(failure);
+          }
+        });
+  }
+
+  private void awaitState(ApiRequest request, Runnable again) {
+    if (!router.hold(
+        RequestBudget.knownCallerId(request),
+        request.startNanos(),
+        () -> request.exchange().loop().execute(again))) {
+      request.sendError(
+          request.isWrite()
+              ? new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER)
+              : replica.orElseThrow().refusal());
+    }
   }
 
   /// @param isRead whether a healthy follower would answer the request itself

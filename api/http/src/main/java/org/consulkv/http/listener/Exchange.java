@@ -73,6 +73,14 @@ public interface Exchange {
     return false;
   }
 
+  /// Asks the agent that forwarded the request to try another server, because this one has no
+  /// state.
+  ///
+  /// @return false if the request is from a client
+  default boolean returnToSender() {
+    return false;
+  }
+
   /// Asks the agent that forwarded the request to send it again as a stream, because the response
   /// is long.
   ///

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.Startup;
 
 /// Conditions that a test sets.
 ///
@@ -15,10 +16,20 @@ public final class ScriptedHealth implements LogHealth {
   private final Map<String, ServerCondition> peers = new ConcurrentHashMap<>();
   private final List<Consumer<ServerCondition>> listeners = new ArrayList<>();
   private volatile ServerCondition own = ServerCondition.HEALTHY;
+  private volatile Startup startup = Startup.CONFIRMED;
 
   public void set(ServerCondition condition) {
     own = condition;
     listeners.forEach(listener -> listener.accept(condition));
+  }
+
+  public void set(Startup progress) {
+    startup = progress;
+  }
+
+  @Override
+  public Startup startup() {
+    return startup;
   }
 
   public void setPeer(String id, ServerCondition condition) {

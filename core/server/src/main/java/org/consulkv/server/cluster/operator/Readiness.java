@@ -9,6 +9,7 @@ import org.consulkv.ports.LogHealth;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.Startup;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.operation.Action;
@@ -30,6 +31,10 @@ public record Readiness(boolean ready, String description) {
 
   private static Readiness not(String reason) {
     return new Readiness(false, reason);
+  }
+
+  private static Readiness of(Startup startup) {
+    return not("this server is " + startup.description());
   }
 
   /// The readiness of this server. It is public, because probes have no token.
@@ -78,6 +83,10 @@ public record Readiness(boolean ready, String description) {
           ? barrier.get().handle((_, failure) -> new Readiness(failure == null, reason))
           : completedFuture(not(reason));
     }
+    Startup startup = health.startup();
+    if (startup.isLoading()) {
+      return completedFuture(of(startup));
+    }
     Optional<Peer> self =
         status.peers().stream().filter(peer -> peer.id().equals(status.id())).findFirst();
     if (self.isEmpty()) {
@@ -88,6 +97,9 @@ public record Readiness(boolean ready, String description) {
     }
     if (status.leader().isEmpty()) {
       return completedFuture(NO_LEADER);
+    }
+    if (!startup.hasState()) {
+      return completedFuture(of(startup)); // at once, because the transfer may take minutes
     }
     return barrier.get().handle((_, failure) -> failure == null ? READY : NOT_CURRENT);
   }

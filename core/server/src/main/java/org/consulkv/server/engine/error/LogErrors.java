@@ -5,6 +5,9 @@ import org.consulkv.ports.LogException;
 
 /// Translates failures of the replicated log to errors of the API.
 public final class LogErrors {
+  /// Clients of Consul search for this phrase, and then retry.
+  public static final String NO_LEADER = "No cluster leader";
+
   private LogErrors() {}
 
   public static ApiException translate(Throwable failure) {
@@ -24,7 +27,7 @@ public final class LogErrors {
 
   private static ApiException translate(LogException log) {
     return switch (log.reason()) {
-      case NO_LEADER -> new ApiException(ErrorKind.NO_LEADER, "No cluster leader", log);
+      case NO_LEADER -> new ApiException(ErrorKind.NO_LEADER, NO_LEADER, log);
       case STORAGE ->
           new ApiException(
               ErrorKind.STORAGE,

@@ -37,6 +37,14 @@ public interface Forward {
     toLeader(here);
   }
 
+  /// Lets another server answer, because this one has no valid state and knows no leader.
+  ///
+  /// @param again runs after a pause if no server could; the request fails after `rpc_hold_timeout`
+  /// @return false if the request can only be sent to the leader
+  default boolean toOtherServer(Runnable again) {
+    return false;
+  }
+
   /// Repeats a request that has failed without effect, because there is no leader.
   ///
   /// @param here as for [#toLeader]

@@ -315,7 +315,7 @@ public final class Gateway {
     if (meter != null) {
       meter.failed(request.envelope, failure);
     }
-    request.fail(failure);
+    request.fail(routing.unlessUnconfirmed(request, failure));
   }
 
   /// A token may be newer than this agent's knowledge of it. The call of an agent waits for that

@@ -2,10 +2,12 @@ package org.consulkv.server.engine.gateway;
 
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the agent that answers a request: this one, a server, the leader, or another datacenter.
@@ -58,6 +60,7 @@ final class Routing {
       }
       return true; // a malformed request is reported first
     }
+
     if (request.hasComeBack) {
       return true;
     }
@@ -66,10 +69,36 @@ final class Routing {
       return false;
     }
     if (placement == Placement.LEADER && !replica.leads()) {
-      forward.toLeader(comeBack(request, gateway));
+      if (!usesOtherServer(request, forward, replica, gateway)) {
+        forward.toLeader(comeBack(request, gateway));
+      }
       return false;
     }
     return true;
+  }
+
+  /// A server without a valid state may know no leader only because it is no member yet, and
+  /// another one can answer stale reads even without a leader.
+  private static boolean usesOtherServer(
+      Request request, Forward forward, ReplicaStatus replica, Gateway gateway) {
+    return !replica.hasValidState()
+        && !replica.contact().knownLeader()
+        && forward.toOtherServer(() -> gateway.serve(request));
+  }
+
+  /// Replaces a denial by a server that no leader has confirmed since its start. Its state may be
+  /// from before the token or its policy, and agents would take the denial for a revocation.
+  ///
+  /// A missing permission for the agent's own endpoints stands, because no cache depends on it.
+  RuntimeException unlessUnconfirmed(Request request, RuntimeException failure) {
+    boolean needsState =
+        request.placement == Placement.HEALTHY_SERVER || request.placement == Placement.LEADER;
+    boolean needsConfirmation =
+        failure instanceof UnknownTokenException
+            || (PermissionDeniedException.isDenial(failure) && needsState);
+    return needsConfirmation && replica != null && replica.isUnconfirmed()
+        ? replica.refusal()
+        : failure;
   }
 
   /// As [#route], for operations on data that the primary datacenter owns. Without a [Forward] they
@@ -98,7 +127,9 @@ final class Routing {
     if ((request.placement == Placement.HEALTHY_SERVER || isQuery)
         && (error instanceof UnusableStateException || replica.prefersLeader())
         && !replica.leads()) {
-      forward.readFromLeader(true, comeBack(request, gateway));
+      if (!usesOtherServer(request, forward, replica, gateway)) {
+        forward.readFromLeader(true, comeBack(request, gateway));
+      }
       return true;
     }
     return false;

@@ -8,6 +8,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.ServerCondition;
+import org.consulkv.ports.Startup;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.state.Outcome;
@@ -15,7 +16,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
 
 /// Prepares reads: first wait for [#barrier], then run the query on [#snapshot]. Decides for all
-/// front ends whether the state of this server may be used (ADR 0612).
+/// front ends whether the state of this server may be used (ADR 0612 and 0613).
 ///
 /// Threading: thread-safe.
 public final class ReadBarrier implements ReplicaStatus {
@@ -30,11 +31,6 @@ public final class ReadBarrier implements ReplicaStatus {
   private final ReplicatedLog<Outcome> log;
   private final Store store;
   private final LeaderRetry leaderWait;
-
-  /// Whether a leader has confirmed once that the state was up to date. Before, it may be empty.
-  private volatile boolean wasCurrent;
-
-  private volatile boolean hasCaughtUp;
 
   public ReadBarrier(ReplicatedLog<Outcome> log, Store store, LeaderRetry leaderWait) {
     this.log = log;
@@ -53,7 +49,8 @@ public final class ReadBarrier implements ReplicaStatus {
   private CompletableFuture<Void> barrier(Consistency consistency, CallerId caller) {
     return switch (consistency) {
       case STALE -> COMPLETED;
-      case DEFAULT, CONSISTENT -> leaderWait.call(caller, () -> attempt(ReadBarrier::behind));
+      case DEFAULT, CONSISTENT ->
+          leaderWait.call(caller, () -> attempt(needsOtherServer(), ReadBarrier::behind));
     };
   }
 
@@ -68,12 +65,11 @@ public final class ReadBarrier implements ReplicaStatus {
       return STALE;
     }
     CompletableFuture<Void> confirmed = barrier(Consistency.DEFAULT, caller);
-    if (wasCurrent && confirmed.state() == Future.State.SUCCESS) {
+    if (confirmed.state() == Future.State.SUCCESS) {
       return CURRENT;
     }
     return confirmed.handle((_, failure) -> {
       if (failure == null) {
-        wasCurrent = true;
         return Freshness.CURRENT;
       }
       if (permitsMissingLeader(options)
@@ -94,28 +90,26 @@ public final class ReadBarrier implements ReplicaStatus {
   }
 
   private boolean permitsMissingLeader(QueryOptions options) {
-    return wasCurrent
+    return !isUnconfirmed()
         && !options.maxLeaderless().isNegative()
         && options.maxLeaderless().compareTo(contact().last()) >= 0;
   }
 
   /// Like a default [#barrier(Consistency)], for callers that cannot turn to another server: a
-  /// healthy follower has `rpc_hold_timeout` to catch up.
+  /// healthy follower has `rpc_hold_timeout` to catch up, even if it has no state yet.
   public CompletableFuture<Void> catchUp() {
-    return leaderWait
-        .call(
-            CallerId.SYSTEM,
-            () -> attempt(() -> new LogException(LogException.Reason.NO_LEADER, BEHIND)))
-        .thenRun(() -> hasCaughtUp = true);
+    return leaderWait.call(
+        CallerId.SYSTEM,
+        () -> attempt(isTooSick(), () -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
   }
 
   @Override
   public boolean isUnconfirmed() {
-    return !hasCaughtUp && !wasCurrent; // a new leader may not have applied its log yet
+    return log.health().startup().phase() != Startup.Phase.CONFIRMED && !log.leads();
   }
 
-  private CompletableFuture<Void> attempt(Supplier<RuntimeException> ifBehind) {
-    if (needsOtherServer()) {
+  private CompletableFuture<Void> attempt(boolean refuses, Supplier<RuntimeException> ifBehind) {
+    if (refuses) {
       return CompletableFuture.failedFuture(refusal());
     }
     CompletableFuture<Boolean> barrier = log.tryReadBarrier();
@@ -131,12 +125,26 @@ public final class ReadBarrier implements ReplicaStatus {
 
   @Override
   public boolean prefersLeader() {
-    return !log.health().condition().isHealthy() && !log.leads() && log.leader().isPresent();
+    return !(log.health().condition().isHealthy() && hasState()) && followsLeader();
+  }
+
+  private boolean followsLeader() {
+    return !log.leads() && log.leader().isPresent();
+  }
+
+  private boolean isTooSick() {
+    ServerCondition condition = log.health().condition();
+    return !condition.hasValidState() || (!condition.isHealthy() && followsLeader());
+  }
+
+  /// A leader has the state even if that is empty.
+  private boolean hasState() {
+    return log.health().startup().hasState() || log.leads();
   }
 
   @Override
   public boolean hasValidState() {
-    return log.health().condition().hasValidState();
+    return log.health().condition().hasValidState() && hasState();
   }
 
   @Override
@@ -144,10 +152,10 @@ public final class ReadBarrier implements ReplicaStatus {
     return prefersLeader() || !hasValidState();
   }
 
-  /// Whether other agents should stop using this server. They keep using it while it has a valid
-  /// state and no server is known to be healthy.
+  /// Whether other agents should stop using this server. Unless it is damaged, they keep using it
+  /// while no server is known to be healthy.
   public boolean divertsAgents() {
-    return !hasValidState()
+    return !log.health().condition().hasValidState()
         || (prefersLeader()
             && log.health().peers().values().stream().anyMatch(ServerCondition::isHealthy));
   }
@@ -155,12 +163,13 @@ public final class ReadBarrier implements ReplicaStatus {
   @Override
   public UnusableStateException refusal() {
     ServerCondition condition = log.health().condition();
-    return condition.hasValidState()
-        ? behind()
-        : new UnusableStateException(
-            "this server has no valid state ("
-                + Ascii.lower(condition.cause().name()).replace('_', ' ')
-                + ") and needs a cluster leader to answer");
+    if (!condition.hasValidState()) {
+      return new UnusableStateException(
+          "this server has no valid state ("
+              + Ascii.lower(condition.cause().name()).replace('_', ' ')
+              + ") and needs a cluster leader to answer");
+    }
+    return log.leader().isPresent() ? behind() : new UnusableStateException(LogErrors.NO_LEADER);
   }
 
   private static UnusableStateException behind() {
@@ -169,7 +178,7 @@ public final class ReadBarrier implements ReplicaStatus {
 
   /// The latest state of this server.
   ///
-  /// @throws UnusableStateException if it is empty or wrong because of damage
+  /// @throws UnusableStateException unless it [is valid][#hasValidState]
   public Snapshot snapshot() {
     // The state may be repaired or discarded between a check and the read.
     boolean wasValid = hasValidState();

@@ -9,14 +9,16 @@ import org.consulkv.server.engine.error.UnusableStateException;
 public interface ReplicaStatus {
   boolean leads();
 
-  /// Whether this server is a sick follower that knows a leader.
+  /// Whether this server knows a leader, and is sick or has no state yet.
   boolean prefersLeader();
 
-  /// Whether the state is neither empty nor wrong because of damage.
+  /// Whether the state is a correct, if old, state of the cluster. It is not from the start until
+  /// the server has loaded or fetched it, and while it is damaged. Nothing may be answered from it
+  /// then, and no token may be resolved (ADR 0613).
   boolean hasValidState();
 
-  /// Whether no leader has confirmed the state since this server started. It may then be empty or
-  /// much older than before the start, so that a missing token or certificate proves nothing.
+  /// Whether no leader has confirmed the state since this server started. It may then be much older
+  /// than the cluster's, so that a missing token or certificate proves nothing.
   boolean isUnconfirmed();
 
   /// Whether even stale reads belong on another server.

@@ -15,6 +15,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Rule;
@@ -142,6 +143,10 @@ public final class AclResolver {
     String asked = orAnonymous(secret);
     if (usesPrimary(snapshot)) {
       ResolvedToken cached = cached(snapshot, asked);
+      PrimaryTokenCache cache = primary;
+      if (cached == null && cache != null && cache.cannotCheck(asked)) {
+        throw new UnverifiedTokenException();
+      }
       if (cached == null || cached.isExpired(clock)) {
         throw notFound();
       }

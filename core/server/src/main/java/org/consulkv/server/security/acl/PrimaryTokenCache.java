@@ -45,8 +45,6 @@ public final class PrimaryTokenCache implements AutoCloseable {
   /// Anybody can send secrets, so those that are not known to exist have lower limits.
   static final int MAX_UNCONFIRMED = 4_096;
 
-  private static final Authorizer NOTHING = Authorizer.of(List.of(), false);
-
   private final PrimaryDatacenter primary;
   private final Clock clock;
   private final Timers timers;
@@ -117,6 +115,15 @@ public final class PrimaryTokenCache implements AutoCloseable {
       entry.resolved = entry.resolved.unchangedSince(index);
     }
     return entry.resolved;
+  }
+
+  /// Whether a token that [#get] lacks may exist all the same, because the primary datacenter did
+  /// not answer or cannot be asked about more tokens.
+  synchronized boolean cannotCheck(String secret) {
+    Entry entry = entries.peek(secret);
+    return entry == null
+        ? secret.length() <= AclResolver.MAX_SECRET_LENGTH && !hasRoomFor(secret)
+        : entry.failed;
   }
 
   /// Resolves the token in the primary datacenter, unless the last attempt failed. Never fails.
@@ -203,13 +210,15 @@ public final class PrimaryTokenCache implements AutoCloseable {
     entry.failed = true;
     schedule(secret, entry, RETRY);
     Optional<ResolvedToken> last = Optional.ofNullable(entry.resolved);
-    Authorizer authorizer =
-        switch (downPolicy) {
-          case "allow" -> Authorizer.of(List.of(), true);
-          case "deny" -> NOTHING;
-          default -> last.map(ResolvedToken::authorizer).orElse(NOTHING);
-        };
-    return update(entry, last.flatMap(ResolvedToken::token), authorizer);
+    return switch (downPolicy) {
+      case "allow" ->
+          update(entry, last.flatMap(ResolvedToken::token), Authorizer.of(List.of(), true));
+      case "deny" -> {
+        entry.resolved = null;
+        yield last.map(_ -> entry.change);
+      }
+      default -> Optional.empty();
+    };
   }
 
   private boolean isIdle(Entry entry, Duration limit) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.acl.Token;
@@ -77,9 +78,9 @@ class PrimaryTokenCacheTest {
   @ParameterizedTest
   @CsvSource({
     "allow,write,write",
-    "deny,deny,deny",
-    "extend-cache,read,deny",
-    "async-cache,read,deny"
+    "deny,refused,refused",
+    "extend-cache,read,refused",
+    "async-cache,read,refused"
   })
   void followsTheDownPolicyUntilThePrimaryAnswers(String policy, String cached, String uncached) {
     var pair = new ReplicatedServers(false, policy);
@@ -87,8 +88,9 @@ class PrimaryTokenCacheTest {
     assertThat(pair.access(secret)).isEqualTo("read");
     pair.reachable = false;
     pair.advanceSeconds(120);
-    assertThat(pair.access(secret)).isEqualTo(cached);
-    assertThat(pair.access("unknown")).isEqualTo(uncached);
+    String refusal = String.valueOf(new UnverifiedTokenException().getMessage());
+    assertThat(pair.access(secret)).isEqualTo(cached.replace("refused", refusal));
+    assertThat(pair.access("unknown")).isEqualTo(uncached.replace("refused", refusal));
     pair.reachable = true;
     pair.advanceSeconds(5);
     assertThat(pair.access(secret)).isEqualTo("read");
