@@ -1,21 +1,30 @@
 package org.consulkv.rpc;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelProgressiveFuture;
+import io.netty.channel.ChannelProgressiveFutureListener;
+import io.netty.channel.ChannelPromise;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.GrowingOutput;
 import org.consulkv.limits.memory.MemoryPlan;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RpcException;
 
-/// Limits the memory of the calls of client agents, from the arrival of a request until its
-/// response was sent. If the account refuses an agent, and its heaviest caller is an agent too, the
-/// connection of that one with the most memory is closed.
+/// Limits the memory of calls, from the arrival of a request until its response was sent. If the
+/// account refuses an agent, and its heaviest caller is an agent too, the connection of that one
+/// with the most memory is closed. Long responses also count in the [OutputBudget], from the moment
+/// at which they are built.
 ///
 /// Threading: thread-safe; guarded by its own lock.
 final class CallMemory {
@@ -27,6 +36,15 @@ final class CallMemory {
   /// Does not grow with the heap, because it limits a delay.
   static final int CONGESTED_BYTES = 512 << 10;
 
+  /// No further long response is built for a connection with so many unsent bytes. It would only
+  /// wait in memory, and delay the short responses behind it.
+  static final int BACKLOG_BYTES = 4 << 20;
+
+  /// Reporting progress visits all unsent responses of a connection, so it is not done more often.
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
+
+  private static final String NO_ROOM = "too many long responses are being sent; ask again later";
+
   private final Account account;
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final Map<CallerId, Integer> connectionsByHost = new HashMap<>();
@@ -36,7 +54,7 @@ final class CallMemory {
   }
 
   /// @param host the caller's address without its port
-  /// @param close closes the connection; called on any thread
+  /// @param close closes the connection later; called on any thread, also with a lock held
   Connection open(String host, Runnable close) {
     // The agent is another caller than the HTTP clients on its machine.
     return new Connection(CallerId.ofAddress(host + "/agent"), close);
@@ -53,7 +71,11 @@ final class CallMemory {
     private final CallerId host;
     private final Runnable close;
     private final AtomicLong unsentBytes = new AtomicLong();
+    private final Set<OutputBudget.Charge> unsent = ConcurrentHashMap.newKeySet();
     private long bytes;
+
+    /// Confined to the event loop of the connection.
+    private long progressNanos = System.nanoTime() - PROGRESS_INTERVAL.toNanos();
 
     private Connection(CallerId host, Runnable close) {
       this.host = host;
@@ -102,6 +124,47 @@ final class CallMemory {
       release(length);
     }
 
+    /// Counts a long response in the [OutputBudget], which may close the connection if it stalls.
+    ///
+    /// @return the promise for its write
+    ChannelPromise chargeUnsent(ChannelHandlerContext context, long length) {
+      OutputBudget.Charge charge =
+          OutputBudget.PROCESS.charge(host, length, OutputBudget.Shared.NONE);
+      unsent.add(charge);
+      charge.beginWait(close);
+      return context
+          .newProgressivePromise()
+          .addListener(
+              new ChannelProgressiveFutureListener() {
+                @Override
+                public void operationProgressed(
+                    ChannelProgressiveFuture write, long sent, long all) {
+                  progressed();
+                }
+
+                @Override
+                public void operationComplete(ChannelProgressiveFuture write) {
+                  unsent.remove(charge);
+                  charge.end();
+                }
+              });
+    }
+
+    /// Reports that the caller has taken some bytes. A slow link must not count as a stalled one:
+    /// closing it would fail the calls of all clients of its agent.
+    private void progressed() {
+      long nowNanos = System.nanoTime();
+      if (nowNanos - progressNanos < PROGRESS_INTERVAL.toNanos()) {
+        return;
+      }
+      progressNanos = nowNanos;
+      for (OutputBudget.Charge charge : unsent) {
+        if (charge.endWait()) {
+          charge.beginWait(close);
+        }
+      }
+    }
+
     /// The number of connections from the same address that have open calls; at least 1.
     int connectionsOfHost() {
       synchronized (CallMemory.this) {
@@ -111,6 +174,8 @@ final class CallMemory {
 
     /// The memory of a call that is being executed.
     final class Call implements CallAllowance {
+      private final GrowingOutput building = new GrowingOutput(host);
+      private final AtomicLong outputBytes = new AtomicLong();
       private long callBytes;
       private boolean ended;
 
@@ -125,10 +190,20 @@ final class CallMemory {
           throw new RpcException(RpcException.Reason.REFUSED, EXHAUSTED);
         }
         synchronized (CallMemory.this) {
-          callBytes += moreBytes;
           if (ended) {
-            end();
+            add(-moreBytes);
+          } else {
+            callBytes += moreBytes;
           }
+        }
+      }
+
+      @Override
+      public void reserveOutput(long moreBytes) {
+        long total = outputBytes.addAndGet(moreBytes);
+        if (total > GrowingOutput.SHORT_BYTES
+            && (unsentBytes.get() > BACKLOG_BYTES || !building.growTo(total))) {
+          throw new RpcException(RpcException.Reason.REFUSED, NO_ROOM);
         }
       }
 
@@ -143,6 +218,7 @@ final class CallMemory {
           callBytes = 0;
           ended = true;
         }
+        building.end();
       }
     }
 

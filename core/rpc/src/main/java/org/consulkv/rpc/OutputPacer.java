@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelProgressivePromise;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.ssl.SslHandler;
@@ -46,9 +47,16 @@ final class OutputPacer extends ChannelOutboundHandlerAdapter {
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     ByteBuf bytes = (ByteBuf) message;
     while (bytes.readableBytes() > PIECE_BYTES) {
-      waiting.add(bytes.readRetainedSlice(PIECE_BYTES), context.newPromise());
+      waiting.add(bytes.readRetainedSlice(PIECE_BYTES), progressOf(promise, context.newPromise()));
     }
     waiting.add(bytes, promise);
+  }
+
+  /// Reports each piece that was sent as progress of its message, which TLS does not.
+  private static ChannelPromise progressOf(ChannelPromise message, ChannelPromise piece) {
+    return message instanceof ChannelProgressivePromise whole
+        ? piece.addListener(_ -> whole.tryProgress(0, -1))
+        : piece;
   }
 
   @Override

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
@@ -32,7 +31,9 @@ import org.slf4j.LoggerFactory;
 /// Executes the calls of one connection. No further requests are read while the caller does not
 /// read responses. The handler before it converts between [CallMessage]s and bytes.
 ///
-/// The calls of a client agent count against [CallMemory], and take turns with the other
+/// Responses count against [CallMemory], and so do the requests to all methods that client agents
+/// may call. The role of the caller does not matter for this: without `verify_incoming`, every
+/// caller has that of a server. The calls of a verified client agent also take turns with the other
 /// connections of the event loop, which include those of Raft.
 ///
 /// An anonymous caller gets one call per connection, so its next call presents the certificate that
@@ -55,25 +56,20 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   /// With so many waiting requests, no further ones are read.
   static final int MAX_QUEUED = 256;
 
-  private record Request(String method, Bytes content) {
-    /// The request is held in its encoded and its decoded form.
-    long memoryBytes() {
-      return CALL_BYTES + 2L * content.length();
-    }
-  }
+  /// @param memoryBytes counted until the call ends
+  private record Request(String method, Bytes content, long memoryBytes) {}
 
   private final RpcMethods methods;
   private final RpcLimits limits;
   private final CallerRole caller;
   private final Map<Long, OpenCall> open = new HashMap<>();
   private final RpcPeer peer;
-  private final CallMemory memory;
 
   /// Requests that wait for the next turn of this connection.
   private final SequencedMap<Long, Request> queued = new LinkedHashMap<>();
 
-  /// Null unless the caller is a client agent.
-  private volatile CallMemory.@Nullable Connection account;
+  private final CallMemory.Connection account;
+  private volatile @Nullable ChannelHandlerContext added;
 
   /// TLS keeps a connection open for seconds if the caller does not read.
   private final AtomicBoolean closingForMemory = new AtomicBoolean();
@@ -94,7 +90,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   ServerCallHandler(
       RpcMethods methods, RpcLimits limits, CallerRole caller, RpcPeer peer, CallMemory memory) {
     this.peer = peer;
-    this.memory = memory;
+    String host = peer.address().substring(0, Math.max(0, peer.address().lastIndexOf(':')));
+    account = memory.open(host, this::closeForMemory);
     this.caller = caller;
     this.methods = methods;
     this.limits = limits;
@@ -102,18 +99,20 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    if (caller == CallerRole.AGENT) {
-      String host = peer.address().substring(0, Math.max(0, peer.address().lastIndexOf(':')));
-      account = memory.open(host, () -> closeForMemory(context));
-    }
+    added = context;
   }
 
-  private void closeForMemory(ChannelHandlerContext context) {
-    if (context.channel().isOpen() && !closingForMemory.getAndSet(true)) {
-      LOG.atWarn()
-          .addKeyValue("address", peer.address())
-          .log("closing RPC connection: its calls use too much memory");
-      var _ = context.close();
+  private void closeForMemory() {
+    ChannelHandlerContext context = added;
+    if (context != null && context.channel().isOpen() && !closingForMemory.getAndSet(true)) {
+      context
+          .executor()
+          .execute(() -> {
+            LOG.atWarn()
+                .addKeyValue("address", peer.address())
+                .log("closing RPC connection: its calls use too much memory");
+            var _ = context.close();
+          });
     }
   }
 
@@ -171,7 +170,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       return; // reported as not executed when the first call ends
     }
     if (methods.permits(caller, method)) {
-      admit(context, call, new Request(method, request));
+      // The request is held in its encoded and its decoded form. Raft has limits of its own.
+      long bytes =
+          methods.permits(CallerRole.AGENT, method) ? CALL_BYTES + 2L * request.length() : 0;
+      admit(context, call, new Request(method, request, bytes));
     } else {
       if (caller == CallerRole.AGENT && !refusalLogged && methods.handler(method).isPresent()) {
         refusalLogged = true;
@@ -207,10 +209,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
           context,
           call,
           new RpcException(Reason.REFUSED, "too many calls are waiting for responses"));
-    } else if (account == null) {
-      answer(context, call, request);
-    } else if (!account.reserve(request.memoryBytes())) {
+    } else if (request.memoryBytes() > 0 && !account.reserve(request.memoryBytes())) {
       fail(context, call, new RpcException(Reason.UNREACHABLE, CallMemory.EXHAUSTED));
+    } else if (caller != CallerRole.AGENT) {
+      answer(context, call, request);
     } else {
       queued.put(call, request);
       answerQueued(context);
@@ -267,8 +269,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   }
 
   private int maxRunning() {
-    CallMemory.Connection counted = account;
-    return Math.max(MIN_RUNNING, MAX_RUNNING / (counted == null ? 1 : counted.connectionsOfHost()));
+    return Math.max(MIN_RUNNING, MAX_RUNNING / account.connectionsOfHost());
   }
 
   private void nextTurn(ChannelHandlerContext context) {
@@ -277,7 +278,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   }
 
   private void release(@Nullable Request request) {
-    if (account != null && request != null) {
+    if (request != null) {
       account.release(request.memoryBytes());
     }
   }
@@ -289,9 +290,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
 
   private void answer(ChannelHandlerContext context, long call, Request request) {
     String method = request.method();
-    CallMemory.Connection counted = account;
-    CallMemory.Connection.Call allowance =
-        counted == null ? null : counted.new Call(request.memoryBytes());
+    CallMemory.Connection.Call allowance = account.new Call(request.memoryBytes());
     CompletableFuture<Bytes> answer;
     try {
       RpcHandler handler = methods.handler(method).orElseThrow(() -> methods.missing(method, ""));
@@ -301,31 +300,28 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
               : Optional.empty();
       answer =
           ScopedValue.where(RpcServer.LOOP_OF_CALLING_SERVER, loop)
-              .where(CallAllowance.CURRENT, allowance == null ? CallAllowance.UNLIMITED : allowance)
+              .where(CallAllowance.CURRENT, allowance)
               .call(() -> peer.calls(() -> handler.answer(request.content())));
     } catch (RuntimeException e) {
-      if (allowance != null) {
-        allowance.end();
-      }
+      allowance.end();
       fail(context, call, toRpcException(method, e));
       return;
     }
-    if (allowance != null) {
-      var _ = answer.whenComplete((_, _) -> allowance.end());
-      if (answer instanceof RunningCall shared) {
-        int generation = running.begin();
-        shared.whenIdle(() ->
-            onEventLoop(
-                context,
-                () -> {
-                  running.end(generation);
-                  answerQueued(context);
-                }));
-      }
+    var _ = answer.whenComplete((_, _) -> allowance.end());
+    if (caller == CallerRole.AGENT && answer instanceof RunningCall shared) {
+      int generation = running.begin();
+      shared.whenIdle(() ->
+          onEventLoop(
+              context,
+              () -> {
+                running.end(generation);
+                answerQueued(context);
+              }));
     }
     var started = new OpenCall(answer);
     open.put(call, started);
     started.whenAnswered((bytes, failure) -> {
+      allowance.end(); // first, so that the response does not count twice
       if (bytes == null) {
         onEventLoop(context, () -> end(context, call, toRpcException(method, failure)));
       } else {
@@ -346,7 +342,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   /// outcome, because its call was executed. Any thread.
   private void respond(ChannelHandlerContext context, long call, Bytes answer) {
     int length = answer.length();
-    CallMemory.Connection counted = length <= CALL_BYTES ? null : account;
+
     if (length > limits.messageBytes()) {
       onEventLoop(
           context,
@@ -356,7 +352,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                   call,
                   new RpcException(
                       Reason.REFUSED, "the response exceeds the maximum message length")));
-    } else if (counted != null && !counted.reserveResponse(length)) {
+    } else if (length > CALL_BYTES && !account.reserveResponse(length)) {
       onEventLoop(
           context,
           () ->
@@ -366,10 +362,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                   new RpcException(
                       Reason.LOST, "the unsent responses to this agent use too much memory")));
     } else {
+      ChannelPromise written = countedUntilWritten(context, length);
       onEventLoop(
           context,
           () -> {
-            ChannelPromise written = countedUntilWritten(context, length, counted);
             if (open.remove(call) == null) {
               var _ = written.trySuccess(); // the call was cancelled
             } else {
@@ -380,18 +376,15 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     }
   }
 
-  private ChannelPromise countedUntilWritten(
-      ChannelHandlerContext context, int length, CallMemory.@Nullable Connection counted) {
-    ChannelPromise written = closingOnFailure(context);
-    if (counted != null) {
-      var _ = written.addListener(_ -> counted.releaseResponse(length));
-    }
-    if (length > MemoryBudget.SMALL_BYTES) {
-      var charge = OutputBudget.PROCESS.charge(length, OutputBudget.Shared.NONE);
-      if (counted != null) {
-        charge.beginWait(() -> context.executor().execute(() -> closeForMemory(context)));
-      }
-      var _ = written.addListener(_ -> charge.end());
+  private ChannelPromise countedUntilWritten(ChannelHandlerContext context, int length) {
+    ChannelPromise written =
+        length > MemoryBudget.SMALL_BYTES
+            ? account
+                .chargeUnsent(context, length)
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+            : closingOnFailure(context);
+    if (length > CALL_BYTES) {
+      var _ = written.addListener(_ -> account.releaseResponse(length));
     }
     return written;
   }

@@ -115,6 +115,7 @@ class CallLimitsTest {
 
     assertThat(call(greedy, 3, "wait", 16 * KIB)).contains("too much memory");
     assertThat(call(connect("b:1"), 1, "peer", 16 * KIB)).endsWith("b:1");
+    greedy.runPendingTasks();
     assertThat(greedy.isOpen()).isFalse();
     assertThat(calls).hasSize(3).allMatch(CompletableFuture::isCancelled);
   }

@@ -22,6 +22,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.CallAllowance;
@@ -32,6 +34,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ServerCallHandlerTest {
   private final List<String> executed = new ArrayList<>();
@@ -90,8 +93,9 @@ class ServerCallHandlerTest {
     answer.release();
   }
 
-  @Test
-  void countsWhatAHandlerReservesUntilItsCallEnds() {
+  @ParameterizedTest
+  @EnumSource(names = {"AGENT", "SERVER"})
+  void countsWhatAHandlerReservesUntilItsCallEnds(CallerRole caller) {
     var first = new CompletableFuture<Bytes>();
     RpcHandler write =
         request -> {
@@ -99,7 +103,7 @@ class ServerCallHandlerTest {
           executed.add(request.toUtf8());
           return first;
         };
-    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(CallerRole.AGENT, write));
+    var connection = new EmbeddedChannel(new CallFrameCodec(), serving(caller, write));
 
     connection.writeInbound(call(1, "first").skipBytes(Integer.BYTES));
     connection.writeInbound(call(2, "no room").skipBytes(Integer.BYTES));
@@ -110,8 +114,10 @@ class ServerCallHandlerTest {
     connection.finishAndReleaseAll();
   }
 
-  @Test
-  void reportsCongestionUntilTheResponsesAreSent() {
+  /// Without `verify_incoming`, every caller has the role of a server.
+  @ParameterizedTest
+  @EnumSource(names = {"AGENT", "SERVER"})
+  void reportsCongestionUntilTheResponsesAreSent(CallerRole caller) {
     List<CallAllowance> calls = new ArrayList<>();
     List<ChannelPromise> unsent = new ArrayList<>();
     RpcHandler write =
@@ -127,7 +133,7 @@ class ServerCallHandlerTest {
             unsent.add(sent);
           }
         };
-    var connection = new EmbeddedChannel(slowSocket, serving(CallerRole.AGENT, write));
+    var connection = new EmbeddedChannel(slowSocket, serving(caller, write));
 
     connection.writeInbound(new CallMessage.Request(1, "write", Bytes.EMPTY));
     assertThat(calls.getFirst().isCongested()).isFalse();
@@ -137,6 +143,39 @@ class ServerCallHandlerTest {
 
     unsent.forEach(ChannelPromise::trySuccess);
     assertThat(calls.getFirst().isCongested()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"AGENT", "SERVER"})
+  void buildsNoLongResponseBehindABacklog(CallerRole caller) {
+    List<Integer> built = new ArrayList<>();
+    RpcHandler write =
+        request -> {
+          int length = Integer.parseInt(request.toUtf8());
+          CallAllowance.current().reserveOutput(length);
+          built.add(length);
+          return CompletableFuture.completedFuture(Bytes.owning(new byte[length]));
+        };
+    List<ChannelPromise> unsent = new ArrayList<>();
+    var slowSocket =
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void write(ChannelHandlerContext context, Object message, ChannelPromise sent) {
+            unsent.add(sent);
+          }
+        };
+    var connection = new EmbeddedChannel(slowSocket, serving(caller, write, 100 << 20));
+    IntConsumer call =
+        length ->
+            connection.writeInbound(
+                new CallMessage.Request(length, "write", Bytes.utf8("" + length)));
+
+    IntStream.of(CallMemory.BACKLOG_BYTES + 1, 1_000_000, 10_000).forEach(call);
+    unsent.forEach(ChannelPromise::trySuccess);
+    call.accept(1_000_001);
+
+    assertThat(built).containsExactly(CallMemory.BACKLOG_BYTES + 1, 10_000, 1_000_001);
+    unsent.forEach(ChannelPromise::trySuccess);
   }
 
   @Test
@@ -157,6 +196,8 @@ class ServerCallHandlerTest {
       loop.register(connection).sync();
       loop.execute(() -> {
         connection.pipeline().fireChannelRead(new CallMessage.Request(1, "write", Bytes.EMPTY));
+        // An empty account would grant a response of any length.
+        connection.pipeline().fireChannelRead(new CallMessage.Request(2, "write", Bytes.EMPTY));
         busy.complete(true);
         released.join();
       });
@@ -196,10 +237,14 @@ class ServerCallHandlerTest {
 
   /// The calls of an agent may use 1 MiB.
   private static ServerCallHandler serving(CallerRole caller, RpcHandler write) {
+    return serving(caller, write, 1 << 20);
+  }
+
+  private static ServerCallHandler serving(CallerRole caller, RpcHandler write, long bytes) {
     var methods = new RpcMethods();
     methods.openTo(CallerRole.AGENT).on("write", write);
     return new ServerCallHandler(
-        methods, RpcLimits.DEFAULT, caller, RpcPeer.SELF, new CallMemory(new Account(1 << 20)));
+        methods, RpcLimits.DEFAULT, caller, RpcPeer.SELF, new CallMemory(new Account(bytes)));
   }
 
   private static ByteBuf call(long number, String request) {

@@ -87,7 +87,7 @@ public final class ReplicationRpc implements PrimaryDatacenter {
             source.changes(
                 new ChangesRequest(
                     request.secret(), request.withTokens(), request.blocks(), digest)))
-        .thenApply(CHANGES::encodeResponse);
+        .thenApplyAsync(CHANGES::encodeResponse, CallWorkers.forResponse());
   }
 
   private static CompletableFuture<Bytes> answerToken(ReplicationSource source, Bytes request) {

@@ -9,6 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.acl.ReplicationRpc;
 import org.consulkv.node.connect.ConfigCalls.ConfigChanges;
 import org.consulkv.node.connect.ConfigCalls.ConfigChangesRequest;
+import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -37,8 +38,9 @@ record ConfigReplicationRpc(Router router, String primary) implements ConfigRepl
             request.token(),
             () -> ConfigCalls.CONFIG_DIGEST.decodeRequest(request.digest()),
             request.blocks())
-        .thenApply(
-            found -> CHANGES.encodeResponse(new ConfigChanges(found.value(), found.index())));
+        .thenApplyAsync(
+            found -> CHANGES.encodeResponse(new ConfigChanges(found.value(), found.index())),
+            CallWorkers.forResponse());
   }
 
   @Override

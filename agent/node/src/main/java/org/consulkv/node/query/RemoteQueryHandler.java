@@ -7,7 +7,6 @@ import org.consulkv.node.query.QueryCalls.RemoteQuery;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.discovery.query.ExecuteOptions;
 import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.QueryOperations;
@@ -46,6 +45,6 @@ public final class RemoteQueryHandler {
             found ->
                 QueryCalls.EXECUTE.encodeResponse(
                     new Instances(found.value().instances(), found.value().belowThreshold())),
-            CallWorkers.of(RpcPeer.current()));
+            CallWorkers.forResponse());
   }
 }

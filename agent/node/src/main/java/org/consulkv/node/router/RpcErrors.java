@@ -7,7 +7,6 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -35,7 +34,7 @@ public final class RpcErrors {
       var _ = result.whenComplete((_, _) -> query.cancel(false));
       result.beginWait();
     }
-    return translated(query.thenApplyAsync(encode, CallWorkers.of(RpcPeer.current())), result);
+    return translated(query.thenApplyAsync(encode, CallWorkers.forResponse()), result);
   }
 
   /// Whether a server has refused a call because of its token. The format of calls has only the

@@ -133,7 +133,7 @@ public final class CatalogRpcHandler {
                 ? CompletableFuture.completedFuture(CatalogView.EMPTY)
                 : CompletableFuture.failedFuture(failure))
         .thenApplyAsync(
-            view -> VIEW.encodeResponse(bounded(call, view)), CallWorkers.of(RpcPeer.current()));
+            view -> VIEW.encodeResponse(bounded(call, view)), CallWorkers.forResponse());
   }
 
   /// A token for any service can add entries to any node, and the answer is encoded in memory.

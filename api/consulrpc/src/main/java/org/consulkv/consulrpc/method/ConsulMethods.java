@@ -144,10 +144,12 @@ public final class ConsulMethods {
   public CompletableFuture<Bytes> answerForwarded(Bytes encoded) {
     ConsulCall sent = ConsulCalls.CALL.decodeRequest(encoded);
     CompletableFuture<Bytes> call = methods.start(sent);
+    // Not `encodeResponse`, which may refuse: the body is built, and may report a write.
     CompletableFuture<Bytes> reply =
         call.handle((body, failure) ->
-            ConsulCalls.CALL.encodeResponse(
-                failure == null ? succeeded(body) : CallForwarder.failed(sent, failure)));
+            ConsulCalls.CALL
+                .response()
+                .toBytes(failure == null ? succeeded(body) : CallForwarder.failed(sent, failure)));
     var _ = reply.whenComplete((_, _) -> call.cancel(false));
     return reply;
   }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
@@ -157,6 +158,15 @@ public final class OutputBudget {
     held.add(caller, ownBytes + added);
     closeStalled();
     return new Charge(caller, ownBytes, shared);
+  }
+
+  /// Counts memory that a response needs while it is built, unless it would exceed what long
+  /// responses to this caller may use.
+  public synchronized Optional<Charge> tryCharge(CallerId caller, long bytes) {
+    closeStalled();
+    return heldBytes() + bytes <= (spares(caller) ? 3 : 2) * limitBytes
+        ? Optional.of(charge(caller, bytes, Shared.NONE))
+        : Optional.empty();
   }
 
   /// Counts a response that is written from a snapshot of the state.

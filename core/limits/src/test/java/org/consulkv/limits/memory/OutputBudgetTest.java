@@ -75,6 +75,16 @@ class OutputBudgetTest {
   }
 
   @Test
+  void refusesToBuildResponsesBeyondTwiceTheLimitExceptForBystanders() {
+    assertThat(budget.tryCharge(GREEDY, 150)).isPresent();
+
+    assertThat(budget.tryCharge(GREEDY, 51)).isEmpty();
+    assertThat(budget.tryCharge(OTHER, 151)).isEmpty();
+    assertThat(budget.tryCharge(OTHER, 51)).isPresent();
+    assertThat(budget.heldBytes()).isEqualTo(201);
+  }
+
+  @Test
   void countsSharedMemoryOnce() {
     var body = new Shared(new Object(), 50);
     Charge one = budget.charge(1, body);

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import java.util.zip.Checksum;
 import org.consulkv.base.binary.Bytes;
 
@@ -23,6 +24,16 @@ public final class MessageWriter {
 
   private byte[] buffer = new byte[SPARE_BYTES];
   private int length;
+  private final LongConsumer growth;
+
+  public MessageWriter() {
+    this(_ -> {});
+  }
+
+  /// @param growth gets the number of further bytes before they are allocated, and may throw
+  MessageWriter(LongConsumer growth) {
+    this.growth = growth;
+  }
 
   public void number(int field, long value) {
     tag(field, WIRETYPE_VARINT, 0);
@@ -93,6 +104,7 @@ public final class MessageWriter {
   }
 
   public byte[] toByteArray() {
+    growth.accept(length);
     return Arrays.copyOf(buffer, length);
   }
 
@@ -120,7 +132,9 @@ public final class MessageWriter {
   private void reserve(int bytes) {
     if (bytes > buffer.length - length) {
       int needed = Math.addExact(length, bytes + SPARE_BYTES);
-      buffer = Arrays.copyOf(buffer, Math.max(needed, 2 * buffer.length));
+      int capacity = Math.max(needed, 2 * buffer.length);
+      growth.accept(capacity - buffer.length);
+      buffer = Arrays.copyOf(buffer, capacity);
     }
   }
 
