@@ -9,8 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
+import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.view.ViewCalls.ViewQuery;
@@ -294,9 +296,28 @@ final class Subscription<E> {
     if (call.isPoll && !keepPoll(sent, base)) {
       sent.cancel(false);
     }
-    return sent.thenApplyAsync(answer -> receive(call, base, writes, answer), context.workers())
+    return sent.whenComplete((_, _) -> dropEndedPoll())
+        .thenCompose(answer -> counted(answer, () -> receive(call, base, writes, answer)))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(failed(call, failure)))
         .thenCompose(done -> done ? CompletableFuture.completedFuture(null) : call(call));
+  }
+
+  /// Decodes an answer on a worker. It counts as input until then, because the answers about many
+  /// views can arrive faster than they are decoded.
+  private CompletableFuture<Boolean> counted(Bytes answer, Supplier<Boolean> decode) {
+    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(() -> {});
+    if (answer.length() > MemoryBudget.SMALL_BYTES && !memory.reserve(answer.length())) {
+      throw new RpcException(RpcException.Reason.REFUSED, "too many long views are arriving");
+    }
+    return CompletableFuture.supplyAsync(decode, context.workers())
+        .whenComplete((_, _) -> memory.end());
+  }
+
+  /// A poll that has ended refers to its answer, which nothing counts.
+  private synchronized void dropEndedPoll() {
+    if (poll != null && poll.isDone()) {
+      poll = null;
+    }
   }
 
   /// Returns false if the poll is obsolete already.

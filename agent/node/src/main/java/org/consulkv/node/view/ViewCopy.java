@@ -6,8 +6,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.node.view.ViewCalls.SavedView;
 import org.consulkv.node.view.ViewCalls.ViewUpdate;
 import org.consulkv.server.engine.log.ReplicaStatus;
@@ -54,6 +56,7 @@ record ViewCopy<E>(
                 update.knownLeader(), Duration.ofNanos(nanos(update.lastContactMillis()))),
             nowNanos - nanos(update.lastContactMillis()),
             expiry(update.expiresInMillis(), nowNanos));
+    var _ = memoryOf(view, copy::rowBytes); // known here without a visit of all rows
     // A server that has had no leader since its start reports a far greater age than the view has.
     return continues ? copy.currentAt(Objects.requireNonNull(base).currentNanos) : copy;
   }
@@ -109,6 +112,19 @@ record ViewCopy<E>(
             .flatMap(id -> view.row(id).stream())
             .toList();
     return rowBytes + bytesOf(changes.changed()) - bytesOf(replaced);
+  }
+
+  /// The memory of a view's rows. A response that is streamed from them keeps them after the view
+  /// was replaced.
+  static OutputBudget.Shared memoryOf(View<?> view) {
+    return memoryOf(view, () -> bytesOf(view.rows()));
+  }
+
+  private static OutputBudget.Shared memoryOf(View<?> view, LongSupplier rowBytes) {
+    return view.shared(
+        OutputBudget.Shared.class,
+        OutputBudget.Shared.class,
+        () -> new OutputBudget.Shared(view.version(), rowBytes.getAsLong()));
   }
 
   private static long bytesOf(List<?> rows) {

@@ -1,16 +1,19 @@
 package org.consulkv.node.view;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.view.ViewCalls.Instance;
 import org.consulkv.node.view.ViewCalls.InstanceCheck;
 import org.consulkv.node.view.ViewCalls.SubjectName;
 import org.consulkv.node.view.ViewCalls.ViewChanges;
+import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
@@ -59,19 +62,43 @@ final class ViewEncoding {
   /// Encodes the changes since a position, or all rows if they are not known. Subscribers with the
   /// same position share the result.
   ///
-  /// @return empty if that is longer than [#MAX_BYTES]
-  static <E> Bytes sharedChanges(View<E> view, Position base) {
-    return view.changesSince(base)
-        .map(changes -> view.shared(base, Bytes.class, () -> encode(view, changes, base)))
-        .orElseGet(() -> view.shared(Position.NONE, Bytes.class, () -> allRows(view)));
+  /// @param maxBytes ends the encoding early; a shared result may be longer
+  /// @return empty if the rows are longer than that, or than [#MAX_BYTES]
+  /// @throws RpcException if the current call has no room for them
+  static <E> Bytes sharedChanges(View<E> view, Position base, long maxBytes) {
+    Optional<Changes<E>> known = view.changesSince(base);
+    Position from = known.isPresent() ? base : Position.NONE;
+    return view.shared(from, SharedEncoding.class, SharedEncoding::new)
+        .get(() -> encode(view, known.orElseGet(() -> whole(view)), from, maxBytes));
+  }
+
+  /// Refers to an encoding weakly, because nothing counts it once the responses are built.
+  ///
+  /// Threading: thread-safe; guarded by its own lock.
+  private static final class SharedEncoding {
+    private WeakReference<@Nullable Bytes> last = new WeakReference<>(null);
+
+    synchronized Bytes get(Supplier<Bytes> encoder) {
+      Bytes encoded = last.get();
+      if (encoded == null || encoded.isEmpty()) {
+        encoded = encoder.get();
+        last = new WeakReference<>(encoded);
+      }
+      return encoded;
+    }
   }
 
   /// @return empty if they are longer than [#MAX_BYTES]
   static <E> Bytes allRows(View<E> view) {
-    return encode(view, new Changes<>(view.rows(), List.of()), Position.NONE);
+    return encode(view, whole(view), Position.NONE, MAX_BYTES);
   }
 
-  private static <E> Bytes encode(View<E> view, Changes<E> changes, Position base) {
+  private static <E> Changes<E> whole(View<E> view) {
+    return new Changes<>(view.rows(), List.of());
+  }
+
+  private static <E> Bytes encode(View<E> view, Changes<E> changes, Position base, long maxBytes) {
+    CallAllowance allowance = CallAllowance.current();
     boolean complete = base.equals(Position.NONE);
     List<Bytes> rows = new ArrayList<>(changes.changed().size());
     long length = 0;
@@ -84,9 +111,10 @@ final class ViewEncoding {
                   !complete && view.existedAt(base, row) ? base.index() : -1)
               : KvCodec.KV_ENTRY.toBytes((KvEntry) row));
       length += rows.getLast().length();
-      if (length > MAX_BYTES) {
+      if (length > Math.min(maxBytes, MAX_BYTES)) {
         return Bytes.EMPTY;
       }
+      allowance.reserveOutput(2L * rows.getLast().length()); // the row, and its copy in the message
     }
     return ViewCalls.VIEW_CHANGES.toBytes(
         new ViewChanges(view.head(), complete, rows, changes.removed()));

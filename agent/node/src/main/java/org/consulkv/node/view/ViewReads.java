@@ -1,5 +1,7 @@
 package org.consulkv.node.view;
 
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs reads on the views of a client agent, also as blocking queries. These wait in the same
 /// engine as on a server, so equal ones share their evaluation and their encoded result.
+///
+/// A read that waits, for a change or for a thread, does not keep its view in memory. Only the
+/// current version of a view is counted, and each waiter may have seen another one.
 ///
 /// Threading: thread-safe.
 public final class ViewReads {
@@ -109,7 +114,11 @@ public final class ViewReads {
     meter.visit(2L * view.rows().size());
     boolean filtered = view.head().hidesRows() && encoder.reportsRemoval();
     R response = encoder.encode(read.select(view, meter), filtered);
-    return read.isBelowThreshold(view) ? encoder.belowThreshold(response) : response;
+    R marked = read.isBelowThreshold(view) ? encoder.belowThreshold(response) : response;
+    if (marked instanceof QueryEvaluator.Measured result) {
+      result.refersTo(ViewCopy.memoryOf(view));
+    }
+    return marked;
   }
 
   /// A blocking query, which fails when its readers must start again.
@@ -228,15 +237,30 @@ public final class ViewReads {
               ? view.index()
               : Math.max(view.index(), view.head().restoreIndex());
       var delivery = new Delivery(found, null);
+      // If the view is replaced and collected while the read waits for a thread, a server answers.
+      var rows = new WeakReference<>(view);
       BlockingQuery<R> once =
-          (meter, _) -> new Indexed<>(index, encode(read, encoder, view, meter));
+          (meter, _) -> {
+            View<E> kept = rows.get();
+            if (kept == null) {
+              throw new Interruption(true);
+            }
+            return new Indexed<>(index, encode(read, encoder, kept, meter));
+          };
+      List<Object> key = List.of(read, encoder, view.position(), index);
+      Object version = view.version();
       Function<QueryLength, Indexed<R>> evaluation =
           length ->
               receiver.cached(
-                  List.of(read, encoder, view.position(), index),
-                  view.version(),
+                  key,
+                  version,
                   () -> QueryEvaluator.evaluate(once, NO_TABLES, WatchSet.NONE, length));
-      Indexed<R> result = QueryEvaluator.ifShort(() -> evaluation.apply(QueryLength.SHORT));
+      Indexed<R> result;
+      try {
+        result = QueryEvaluator.ifShort(() -> evaluation.apply(QueryLength.SHORT));
+      } finally {
+        Reference.reachabilityFence(view);
+      }
       if (result != null) {
         delivery.answer(result);
       } else {
@@ -323,7 +347,7 @@ public final class ViewReads {
     }
 
     private final class Delivery implements Waiter<R> {
-      private final ViewAnswer<View<E>> found;
+      private final ViewAnswer<View.Head> found;
 
       /// Null unless the result may be that of a later view.
       private final @Nullable Subscription<E> subscription;
@@ -331,7 +355,7 @@ public final class ViewReads {
       private boolean isDone;
 
       Delivery(ViewAnswer<View<E>> found, @Nullable Subscription<E> subscription) {
-        this.found = found;
+        this.found = found.with(found.value().head());
         this.subscription = subscription;
       }
 
@@ -349,7 +373,7 @@ public final class ViewReads {
       public void answer(Indexed<R> result) {
         isDone = true;
         if (subscription != null
-            && (!views.isLive(subscription.state()) || result.index() < found.value().index())) {
+            && (!views.isLive(subscription.state()) || result.index() < seenIndex())) {
           repeat(); // finds out how old the view is, and whether the reader accepts that
         } else if (subscription != null && !blocks && Subscription.isEmpty(subscription.state())) {
           repeat(); // the wait is over, and the index of what is missing grows without a signal
@@ -358,13 +382,17 @@ public final class ViewReads {
         }
       }
 
+      private long seenIndex() {
+        return found.value().position().index();
+      }
+
       private ViewAnswer<Indexed<R>> live(Indexed<R> result) {
         Source source = found.source() == Source.LEADER ? Source.LEADER : Source.SERVER;
         long index =
             result.index() > options.index()
                 ? result.index()
-                : Math.max(result.index(), found.value().head().restoreIndex());
-        boolean wasKnown = found.wasKnown() && result.index() == found.value().index();
+                : Math.max(result.index(), found.value().restoreIndex());
+        boolean wasKnown = found.wasKnown() && result.index() == seenIndex();
         return new ViewAnswer<>(
             new Indexed<>(index, result.value()), source, ViewAnswer.IN_CONTACT, wasKnown);
       }

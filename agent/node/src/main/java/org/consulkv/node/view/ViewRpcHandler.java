@@ -22,6 +22,7 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -112,10 +113,13 @@ public final class ViewRpcHandler {
             CHANGES.name(), "read", peer, query.token(), () -> List.of(subject.resource()));
     long arrivalIndex = server.replica().index();
     var wait = new CompletableFuture<Future<?>>();
+    CallAllowance allowance = CallAllowance.current();
     RunningCall call =
         RpcErrors.translate(() ->
             audit
-                .runRead(event, trail -> new Call<>(query, subject, peer, trail, wait).start())
+                .runRead(
+                    event,
+                    trail -> new Call<>(query, subject, peer, allowance, trail, wait).start())
                 .exceptionallyCompose(failure ->
                     PermissionDeniedException.isDenial(AsyncErrors.cause(failure))
                         ? CompletableFuture.completedFuture(denied(failure, arrivalIndex))
@@ -151,6 +155,7 @@ public final class ViewRpcHandler {
     private final ViewQuery query;
     private final Subject<E> subject;
     private final Executor executor;
+    private final CallAllowance allowance;
     private final Envelope envelope;
     private final CompletableFuture<Future<?>> wait;
 
@@ -159,11 +164,13 @@ public final class ViewRpcHandler {
         ViewQuery query,
         Subject<E> subject,
         RpcPeer peer,
+        CallAllowance allowance,
         AuditTrail trail,
         CompletableFuture<Future<?>> wait) {
       this.query = query;
       this.subject = subject;
       this.wait = wait;
+      this.allowance = allowance;
       executor = workers.apply(peer);
       envelope =
           Envelope.of(query.token(), peer, executor)
@@ -213,14 +220,15 @@ public final class ViewRpcHandler {
       if (!read.isDone()) {
         wait.complete(read);
       }
-      return read.thenApplyAsync(found -> update(encode(found.value())), executor);
+      return read.thenApplyAsync(
+          found -> update(encode(found.value())), allowance.boundTo(executor));
     }
 
     private Bytes encode(View<E> view) {
       if (view.position().equals(query.position())) {
         return Bytes.EMPTY;
       }
-      Bytes changes = ViewEncoding.sharedChanges(view, query.position());
+      Bytes changes = ViewEncoding.sharedChanges(view, query.position(), query.maxBytes());
       if (changes.isEmpty() || changes.length() > query.maxBytes()) {
         throw ApiException.refused("the view is too large");
       }

@@ -2,6 +2,7 @@ package org.consulkv.node.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -173,5 +174,19 @@ class ViewInterruptionsTest {
       pass(1);
     }
     assertThat(step).isGreaterThan(4);
+  }
+
+  @Test
+  void keepsNoReplacedViewForAReadThatWaits() {
+    createTokenAndKeys();
+    RecordedRead<View<KvEntry>> read = watch(Level.LINEARIZABLE, 999_999_999);
+    var seen = new WeakReference<>(views.get(KEYS, TOKEN, demand(Level.CACHED)).join().value());
+
+    servers.commit(Writes.put("app/a", "2"));
+    pass(1);
+    System.gc();
+
+    assertThat(seen.refersTo(null)).as("the replaced view was collected").isTrue();
+    assertThat(read.hasEnded()).isFalse();
   }
 }

@@ -53,6 +53,10 @@ public final class QueryEvaluator {
     /// Receives the estimated memory, without that of the rows, before the result is shared.
     void measured(long bytes);
 
+    /// Receives the memory of the rows, if they are not those of a server's state. The server
+    /// counts its rows when it replaces them.
+    default void refersTo(OutputBudget.Shared rows) {}
+
     /// Does the work that visits the whole result, so that no event loop has to do it later.
     default void prepare() {}
   }
