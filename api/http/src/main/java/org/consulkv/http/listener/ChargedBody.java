@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.ChargedOutput;
 import org.consulkv.limits.memory.OutputBudget;
 
 /// A streamed body that counts in the [OutputBudget] until it is closed. The budget can stop it
@@ -24,52 +25,12 @@ final class ChargedBody implements Response.LongBody {
 
   @Override
   public void writeTo(OutputStream out) throws IOException {
-    body.writeTo(new ToClient(new YieldingOutput(out)));
+    body.writeTo(new ChargedOutput(new YieldingOutput(out), charge));
   }
 
   @Override
   public void close() throws IOException {
     charge.end();
     body.close();
-  }
-
-  private static IOException closed() {
-    return new IOException("responses use too much memory, and this client is too slow");
-  }
-
-  private final class ToClient extends OutputStream {
-    private final OutputStream out;
-    private final Runnable interrupt = Thread.currentThread()::interrupt;
-
-    ToClient(OutputStream out) {
-      this.out = out;
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      write(new byte[] {(byte) b}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      for (int at = 0; at < length; at += HttpLimits.PIECE_BYTES) {
-        writePiece(bytes, offset + at, Math.min(HttpLimits.PIECE_BYTES, length - at));
-      }
-    }
-
-    private void writePiece(byte[] bytes, int offset, int length) throws IOException {
-      if (!charge.beginWait(interrupt)) {
-        throw closed();
-      }
-      boolean open;
-      try {
-        out.write(bytes, offset, length);
-      } finally {
-        open = charge.endWait();
-      }
-      if (!open) {
-        throw closed();
-      }
-    }
   }
 }

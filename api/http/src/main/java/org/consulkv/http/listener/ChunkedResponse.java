@@ -201,6 +201,7 @@ final class ChunkedResponse implements ResponseStream {
             onDisconnect();
           }
         });
+    UnsentOutput.afterWrite(channel);
   }
 
   private void finish() {

@@ -129,9 +129,10 @@ final class ClientExchange implements Exchange {
   public void send(Response reply) {
     EventLoop loop = loop();
     if (loop.inEventLoop()) {
+      reply.refuseIfOverloaded();
       answer(reply);
     } else {
-      loop.execute(() -> answer(reply));
+      reply.handOver(loop, this::answer);
     }
   }
 

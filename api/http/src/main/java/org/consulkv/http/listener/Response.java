@@ -13,6 +13,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.error.ApiException;
@@ -30,6 +33,9 @@ public final class Response {
 
   /// Bytes reserved in front of a body, so that head and body are sent from one buffer.
   private static final int HEAD_ROOM = 512;
+
+  /// A body of this length needs no more memory than its request did while it waited.
+  public static final int SHORT_BYTES = 4096;
 
   public static final HeaderName CONTENT_TYPE = HeaderName.of("Content-Type");
   private static final HeaderName INDEX = HeaderName.of("X-Consul-Index");
@@ -218,12 +224,45 @@ public final class Response {
       return this;
     }
     longBody = body;
+    return refuse();
+  }
+
+  private Response refuse() {
     release();
     status = 503;
     headers.clear();
     index = 0;
     cache = null;
     return header(CONTENT_TYPE, PLAIN_TEXT).body(NO_ROOM.getBytes(UTF_8));
+  }
+
+  /// Turns the response into a refusal with status 503 if too much [QueuedOutput] waits, unless it
+  /// is short or [#reportsWrite].
+  void refuseIfOverloaded() {
+    if (bodyLength() > SHORT_BYTES && !reportsWrite() && QueuedOutput.PROCESS.isFull()) {
+      var _ = refuse();
+    }
+  }
+
+  /// Passes the response to a later task of an event loop, and counts its body until then. It can
+  /// become a refusal with status 503.
+  public void handOver(Executor loop, Consumer<Response> receiver) {
+    refuseIfOverloaded();
+    int length = bodyLength();
+    Object body = owned == null && shared != null ? shared.plain() : this;
+    Runnable end =
+        length > SHORT_BYTES
+            ? QueuedOutput.PROCESS.add(new OutputBudget.Shared(body, length))
+            : () -> {};
+    try {
+      loop.execute(() -> {
+        end.run();
+        receiver.accept(this);
+      });
+    } catch (RejectedExecutionException stopped) {
+      end.run();
+      throw stopped;
+    }
   }
 
   /// Refuses a write whose response may be long, before it is executed.

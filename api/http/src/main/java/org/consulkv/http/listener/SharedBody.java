@@ -18,7 +18,7 @@ public final class SharedBody {
     return plain.length;
   }
 
-  byte[] plain() {
+  public byte[] plain() {
     return plain;
   }
 

@@ -1,7 +1,10 @@
 package org.consulkv.http.listener;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.net.InetSocketAddress;
+import java.util.concurrent.RejectedExecutionException;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.OutputBudget;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +18,27 @@ import org.slf4j.LoggerFactory;
 final class UnsentOutput {
   private static final Logger LOG = LoggerFactory.getLogger(UnsentOutput.class);
 
+  /// The channel of each event loop that became unwritable last, and may not be counted yet.
+  private static final FastThreadLocal<@Nullable UnsentOutput> UNCOUNTED = new FastThreadLocal<>();
+
+  private static final AttributeKey<UnsentOutput> OF_CHANNEL =
+      AttributeKey.valueOf(UnsentOutput.class, "instance");
+
   private final Channel channel;
   private OutputBudget.@Nullable Charge charge;
   private long chargedBytes;
 
   UnsentOutput(Channel channel) {
     this.channel = channel;
+    channel.attr(OF_CHANNEL).set(this);
+  }
+
+  /// As [#afterWrite()], for a writer that continues while the channel is not writable.
+  static void afterWrite(Channel channel) {
+    UnsentOutput unsent = channel.attr(OF_CHANNEL).get();
+    if (unsent != null) {
+      unsent.afterWrite();
+    }
   }
 
   /// Called when the channel's writability has changed, and when it was closed.
@@ -31,6 +49,12 @@ final class UnsentOutput {
     }
     if (channel.isActive() && !channel.isWritable()) {
       // Later, because the flush that follows a long write usually sends all of it.
+      // The task may wait behind many other responses, so each of them counts the one before it.
+      UnsentOutput previous = UNCOUNTED.get();
+      UNCOUNTED.set(this);
+      if (previous != null && !previous.equals(this)) {
+        previous.chargeUnsent();
+      }
       channel.eventLoop().execute(this::chargeUnsent);
     } else {
       LastSentBody.forget(channel);
@@ -49,13 +73,15 @@ final class UnsentOutput {
   }
 
   private void chargeUnsent() {
+    if (equals(UNCOUNTED.get())) {
+      UNCOUNTED.set(null);
+    }
     if (charge == null && channel.isActive() && !channel.isWritable()) {
       OutputBudget.Shared shared = LastSentBody.sharedBy(channel);
       chargedBytes = unsentBytes();
-      charge =
-          OutputBudget.PROCESS.charge(
-              address(), Math.max(0, chargedBytes - shared.bytes()), shared);
-      charge.beginWait(() -> Thread.startVirtualThread(this::close));
+      long ownBytes = Math.max(0, chargedBytes - shared.bytes());
+      charge = OutputBudget.PROCESS.charge(address(), ownBytes, shared);
+      charge.beginWait(() -> evict(ownBytes, shared));
     }
   }
 
@@ -65,6 +91,26 @@ final class UnsentOutput {
         channel.remoteAddress() instanceof InetSocketAddress remote
             ? remote.getAddress().getHostAddress()
             : "");
+  }
+
+  /// Closes the channel for the budget, on any thread. Its bytes count until they are freed, which
+  /// a stream of HTTP/2 does in a task after it was closed.
+  private void evict(long ownBytes, OutputBudget.Shared shared) {
+    Runnable own = QueuedOutput.PROCESS.add(new OutputBudget.Shared(new Object(), ownBytes));
+    Runnable common = QueuedOutput.PROCESS.add(shared);
+
+    Thread.startVirtualThread(() -> {
+      try {
+        close();
+        channel.closeFuture().awaitUninterruptibly();
+        channel.eventLoop().submit(() -> {}).awaitUninterruptibly();
+      } catch (RejectedExecutionException stopped) {
+        LOG.debug("the listener has stopped before a connection was closed", stopped);
+      } finally {
+        own.run();
+        common.run();
+      }
+    });
   }
 
   private void close() {

@@ -33,6 +33,9 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
   /// Estimated memory of the value, without the rows that it refers to.
   private volatile long valueBytes;
 
+  /// The rows, if they are those of a view.
+  private volatile OutputBudget.@Nullable Shared rows;
+
   /// @param pretty whether JSON is indented
   /// @param filtered whether anything was left out that the caller may not read
   public ReadResult(T value, ResponseFormat<T> format, boolean pretty, boolean filtered) {
@@ -76,10 +79,6 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     return expected;
   }
 
-  long valueBytes() {
-    return valueBytes;
-  }
-
   @Override
   public void measured(long bytes) {
     valueBytes = bytes;
@@ -90,8 +89,14 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     var _ = expectedBytes();
   }
 
+  @Override
+  public void refersTo(OutputBudget.Shared viewRows) {
+    rows = viewRows;
+  }
+
   private OutputBudget.Shared source() {
-    return new OutputBudget.Shared(this, valueBytes);
+    OutputBudget.Shared viewRows = rows;
+    return viewRows == null ? new OutputBudget.Shared(this, valueBytes) : viewRows;
   }
 
   private void writeTo(OutputStream out) throws IOException {
@@ -119,6 +124,45 @@ public final class ReadResult<T> implements QueryEvaluator.Measured {
     reply.headerLines(format.headers(value));
     SharedBody body = shared(allocator, MAX_SHARED_BYTES);
     return body == null ? reply.longBody(this::writeTo, source()) : reply.body(body);
+  }
+
+  /// Returns the same response without the value, which may refer to more than the body shows.
+  @SuppressWarnings("unchecked") // only the format sees the value
+  ReadResult<T> encodedAs(SharedBody body) {
+    boolean hasBody = format.hasBody(value);
+    var head = new Encoded(status(), hasBody, hasBody ? format.headers(value) : new byte[0], body);
+    var result = new ReadResult<Object>(body, head, pretty, filtered, belowThreshold);
+    result.encoded = body;
+    return (ReadResult<T>) result;
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Encoded(int code, boolean withBody, byte[] lines, SharedBody body)
+      implements ResponseFormat<Object> {
+    @Override
+    public int status(Object value) {
+      return code;
+    }
+
+    @Override
+    public boolean hasBody(Object value) {
+      return withBody;
+    }
+
+    @Override
+    public byte[] headers(Object value) {
+      return lines;
+    }
+
+    @Override
+    public long expectedBytes(Object value) {
+      return body.length();
+    }
+
+    @Override
+    public void write(Object value, boolean pretty, OutputStream out) throws IOException {
+      out.write(body.plain());
+    }
   }
 
   /// The shared body, encoded by the first caller; null if it would exceed the limit.

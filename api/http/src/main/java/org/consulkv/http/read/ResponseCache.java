@@ -52,11 +52,12 @@ final class ResponseCache {
     if (body == null) {
       return answer;
     }
-    long weight = queryBytes + body.length() + answer.value().valueBytes() + OVERHEAD_BYTES;
+    Indexed<ReadResult<T>> encoded = answer.map(result -> result.encodedAs(body));
+    long weight = queryBytes + body.length() + OVERHEAD_BYTES;
     if (weight <= maxBytes) {
-      entries.put(query, new Entry(version, answer), weight);
+      entries.put(query, new Entry(version, encoded), weight);
     }
-    return answer;
+    return encoded;
   }
 
   /// The memory of all queries and bodies, in bytes.

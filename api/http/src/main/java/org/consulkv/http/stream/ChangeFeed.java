@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.listener.Response;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.keyvalue.kv.ChangeId;
@@ -92,7 +93,9 @@ final class ChangeFeed {
       return;
     }
     deliveredIndex = found.end().index();
-    if (changes == null || found.exceeds(MAX_SHARED_BYTES)) {
+    // A batch goes straight to its clients, whereas the response to a poll can be refused.
+    long maxBytes = OutputBudget.PROCESS.isExceeded() ? Response.SHORT_BYTES : MAX_SHARED_BYTES;
+    if (changes == null || found.exceeds(maxBytes)) {
       serve(List.copyOf(polls).iterator(), ChangePoll::answerNow, found);
     } else {
       Bytes events = Bytes.owning(Json.bytes(false, new ChangeEvents(found, format)));

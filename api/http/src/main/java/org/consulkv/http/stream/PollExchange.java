@@ -33,7 +33,7 @@ final class PollExchange extends Subrequest {
 
   @Override
   public void send(Response reply) {
-    loop().execute(() -> owner.receive(reply));
+    reply.handOver(loop(), owner::receive);
   }
 
   @Override

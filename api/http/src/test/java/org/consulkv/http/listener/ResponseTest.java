@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.server.engine.error.ApiException;
@@ -78,6 +81,32 @@ class ResponseTest {
       assertThat(write.takeBody(1).orElseThrow()).containsExactly(7);
     } finally {
       full.end();
+    }
+  }
+
+  @Test
+  void refusesBodiesWhileTooManyWaitForTheirEventLoop() {
+    List<Runnable> busyLoop = new ArrayList<>();
+    List<Integer> statuses = new ArrayList<>();
+    Consumer<Response> send =
+        reply -> reply.handOver(busyLoop::add, sent -> statuses.add(sent.status()));
+    Runnable others =
+        QueuedOutput.PROCESS.add(
+            new OutputBudget.Shared(this, 2 * HeapShare.OUTPUT.bytes() - 15_000));
+    byte[] shared = new byte[10_000];
+    try {
+      send.accept(Response.of(200).body(shared));
+      send.accept(Response.of(201).body(shared));
+      send.accept(Response.of(202).body(new byte[10_000]));
+      send.accept(Response.of(203).body(new byte[10_000]));
+      send.accept(Response.of(204).body(new byte[10_000]).reportsWrite(true));
+      send.accept(Response.of(205).body(new byte[100]));
+      busyLoop.forEach(Runnable::run);
+
+      assertThat(statuses).containsExactly(200, 201, 202, 503, 204, 205);
+      assertThat(QueuedOutput.PROCESS.isFull()).isFalse();
+    } finally {
+      others.run();
     }
   }
 }

@@ -3,6 +3,9 @@ package org.consulkv.http.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.state.Indexed;
 import org.junit.jupiter.api.Test;
@@ -70,5 +73,30 @@ class ResponseCacheTest {
   private Indexed<ReadResult<String>> ask(TestQuery query, long queryBytes, Object version) {
     return answers.get(
         query, queryBytes, version, UnpooledByteBufAllocator.DEFAULT, query::evaluate);
+  }
+
+  @Test
+  void keepsOnlyTheBodyAndNotTheRowsThatItWasWrittenFrom() {
+    ResponseFormat<byte[]> length =
+        ResponseFormat.json((json, row) -> json.writeNumber(row.length));
+    List<WeakReference<byte[]>> rows = new ArrayList<>();
+    var _ =
+        answers
+            .get(
+                "length",
+                100,
+                new Object(),
+                UnpooledByteBufAllocator.DEFAULT,
+                () -> {
+                  byte[] row = new byte[1 << 20];
+                  rows.add(new WeakReference<>(row));
+                  return new Indexed<>(1, new ReadResult<>(row, length, false, false));
+                })
+            .index();
+
+    System.gc();
+
+    assertThat(rows.getFirst().refersTo(null)).as("the row was collected").isTrue();
+    assertThat(answers.sizeBytes()).isPositive();
   }
 }
