@@ -2,6 +2,8 @@ package org.consulkv.dns.listener;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -14,6 +16,7 @@ import org.consulkv.dns.listener.QuestionHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.connections.ConnectionSlots;
+import org.consulkv.limits.memory.OutputBudget;
 
 /// Receives the questions of a TCP connection. They may be answered in any order.
 ///
@@ -130,7 +133,21 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
       timer.end(since, reverse);
       unanswered--;
       pace(channel);
-      var _ = channel.writeAndFlush(out, channel.voidPromise());
+      // The questions of one read are all answered, even if the client takes none of the answers.
+      if (!channel.isWritable() && !OutputBudget.PROCESS.hasRoom(caller())) {
+        out.release();
+        ignore();
+        return;
+      }
+      int bytes = out.capacity();
+      ChannelFuture written = channel.writeAndFlush(out);
+      if (!written.isDone()) {
+        OutputBudget.Charge charge =
+            OutputBudget.PROCESS.charge(caller(), bytes, OutputBudget.Shared.NONE);
+        charge.beginWait(() -> Thread.startVirtualThread(this::ignore));
+        written.addListener(_ -> charge.end());
+      }
+      written.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
   }
 }
