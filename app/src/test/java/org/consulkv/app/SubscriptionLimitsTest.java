@@ -68,6 +68,7 @@ class SubscriptionLimitsTest {
   /// The API begins no read before this is complete.
   private volatile CompletableFuture<Boolean> held = CompletableFuture.completedFuture(true);
 
+  private volatile long memoryBytes = MEMORY_BYTES;
   private volatile Duration lastContact = Duration.ZERO;
   private TestAgent server;
   private Subscriptions subscriptions;
@@ -119,7 +120,11 @@ class SubscriptionLimitsTest {
         };
     subscriptions =
         new Subscriptions(
-            counted, methods.peeringRead(), new State(), MAX_LEADERLESS, new Account(MEMORY_BYTES));
+            counted,
+            methods.peeringRead(),
+            new State(),
+            MAX_LEADERLESS,
+            new Account(() -> memoryBytes));
     int port = FreePort.next();
     listener =
         new ServerBootstrap()
@@ -252,6 +257,7 @@ class SubscriptionLimitsTest {
 
   @Test
   void resetsInsteadOfSendingAnEventThatClientsRefuseAsTooLong() throws Exception {
+    memoryBytes = 100 << 20; // the instances count too
     int instances = 12;
     IntStream.range(0, instances).forEach(i -> register("web" + i, "passing", 400_000));
     Call call = client.subscribe(WEB);

@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.WireEncoder;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.GrowingOutput;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe; guarded by its own lock.
 final class Result implements QueryEvaluator.Measured {
   private static final long MAX_BYTES = Math.min(HeapShare.OUTPUT.bytes() / 4, 32L << 20);
+
+  /// The buffer of a body, which doubles, and the body itself.
+  private static final int COPIES = 3;
 
   /// Whether something was left out that the caller may not read.
   final boolean filtered;
@@ -84,13 +88,21 @@ final class Result implements QueryEvaluator.Measured {
     long heldBytes = Math.max(valueBytes, MemoryBudget.SMALL_BYTES);
     OutputBudget.Charge queued =
         OutputBudget.PROCESS.charge(caller, 0, new OutputBudget.Shared(this, heldBytes));
+    var building = new GrowingOutput(caller);
     CompletableFuture<JsonBody> written =
         CompletableFuture.supplyAsync(
-            () -> JsonBody.write(content, MAX_BYTES).orElseThrow(WireEncoder::tooLong), workers);
+            () ->
+                JsonBody.write(
+                        content,
+                        MAX_BYTES,
+                        length -> !refusable || building.growTo(COPIES * length))
+                    .orElseThrow(WireEncoder::tooLong),
+            workers);
     body = written;
     var _ =
         written.whenComplete((done, _) -> {
           queued.end();
+          building.end();
           keep(done);
         });
     return written;

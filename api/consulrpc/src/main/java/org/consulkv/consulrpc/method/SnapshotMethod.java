@@ -12,6 +12,8 @@ import org.consulkv.consulrpc.transport.Snapshots;
 import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.ChargedOutput;
+import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.node.router.LengthPrefixed;
 import org.consulkv.node.router.Router.Destination;
 import org.consulkv.node.takeover.ConsulCalls;
@@ -44,6 +46,9 @@ final class SnapshotMethod implements Snapshots {
 
   /// For each of the local and the other datacenters, whose tokens this server cannot check.
   private static final int MAX_RELAYS = 8;
+
+  /// The buffers of the connection and of the archive's writer.
+  private static final int BUFFER_BYTES = 256 << 10;
 
   private final Methods methods;
   private final Account toLeader = Account.ofSlots(MAX_RELAYS);
@@ -144,18 +149,24 @@ final class SnapshotMethod implements Snapshots {
                     envelope,
                     new SnapshotOperations.Save(snapshots, false),
                     request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
-                .thenApply(export ->
-                    to -> {
-                      SnapshotArchive saved = export.archive();
-                      saved.writeTo(
-                          to.begin(
-                              Snapshots.reply(
-                                  "",
-                                  saved.meta().index(),
-                                  methods.contact(envelope.freshness()))));
-                    });
+                .thenApply(export -> to -> save(export.archive(), envelope, to));
       }
       var _ = result.thenApply(outcome::complete).exceptionally(outcome::completeExceptionally);
+    }
+
+    /// The archive is written from a state that becomes older while the caller reads.
+    private void save(SnapshotArchive saved, Envelope envelope, Snapshots.Receiver to)
+        throws IOException {
+      OutputBudget.Charge charge =
+          OutputBudget.PROCESS.chargeStream(
+              envelope.callerId(), BUFFER_BYTES, OutputBudget.Shared.NONE);
+      try {
+        Bytes reply =
+            Snapshots.reply("", saved.meta().index(), methods.contact(envelope.freshness()));
+        saved.writeTo(new ChargedOutput(to.begin(reply), charge));
+      } finally {
+        charge.end();
+      }
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.subscribe.SubscribeRequest.Query;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
@@ -37,6 +39,10 @@ final class Feeds {
   /// waits for a change does not count.
   private static final int MAX_RUNNING = 32;
 
+  private static final GrpcStatus NO_ROOM =
+      new GrpcStatus(
+          GrpcStatus.RESOURCE_EXHAUSTED, "the instances of subscriptions use too much memory");
+
   /// Receives the results of a query. Its methods must not block.
   interface Subscriber {
     RpcPeer peer();
@@ -59,10 +65,16 @@ final class Feeds {
 
   private final Views views = new Views();
   private final RpcHandler source;
+  private final Account memory;
+
+  /// The latest views of all feeds. Each counts once, for the caller that has had it first.
+  private final Map<View, Keepers> kept = new HashMap<>();
 
   private int running;
 
-  Feeds(RpcHandler source) {
+  /// @param memory counts the views that feeds keep
+  Feeds(RpcHandler source, Account memory) {
+    this.memory = memory;
     this.source = source;
   }
 
@@ -92,6 +104,26 @@ final class Feeds {
         queued.putLast(next.owner, others);
       }
       next.startRead();
+    }
+  }
+
+  private record Keepers(CallerId payer, int count) {}
+
+  /// Returns false if there is no room for the view.
+  private boolean keep(View view, CallerId caller) {
+    if (!kept.containsKey(view) && !memory.tryReserve(caller, view.bytes())) {
+      return false;
+    }
+    kept.merge(view, new Keepers(caller, 1), (old, _) -> new Keepers(old.payer, old.count + 1));
+    return true;
+  }
+
+  private void release(View view) {
+    Keepers keepers = Objects.requireNonNull(kept.remove(view));
+    if (keepers.count == 1) {
+      memory.release(keepers.payer, view.bytes());
+    } else {
+      kept.put(view, new Keepers(keepers.payer, keepers.count - 1));
     }
   }
 
@@ -158,6 +190,7 @@ final class Feeds {
       if (members.isEmpty() && joining.isEmpty()) {
         dequeue();
         feeds.remove(query);
+        forgetLatest();
       } else if (running >= MAX_RUNNING) {
         queued.computeIfAbsent(owner, _ -> new LinkedHashSet<>()).add(this);
       } else {
@@ -223,6 +256,11 @@ final class Feeds {
         return;
       }
       if (latest == null || result.view.index() >= latest.view.index()) {
+        forgetLatest();
+        if (!keep(result.view, owner)) {
+          endAll(members, NO_ROOM);
+          return;
+        }
         latest = result;
       }
       View view = latest.view;
@@ -239,7 +277,14 @@ final class Feeds {
       ended.forEach(it -> AsyncErrors.reporting(() -> it.end(status)).run());
       members.removeAll(Set.copyOf(ended));
       started.clear();
-      latest = null;
+      forgetLatest();
+    }
+
+    private void forgetLatest() {
+      if (latest != null) {
+        release(latest.view);
+        latest = null;
+      }
     }
   }
 }

@@ -81,7 +81,7 @@ public final class Subscriptions {
       ServerState server,
       Duration maxLeaderless,
       Account streams) {
-    feeds = new Feeds(read);
+    feeds = new Feeds(read, streams);
     this.peering = peering;
     this.server = server;
     this.maxLeaderless = maxLeaderless;

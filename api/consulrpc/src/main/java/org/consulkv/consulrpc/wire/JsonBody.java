@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.LongPredicate;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -65,7 +66,13 @@ public final class JsonBody {
 
   /// Writes a result; empty if it is longer than the limit.
   public static Optional<JsonBody> write(Json.Content content, long limitBytes) {
-    var out = new Bounded(limitBytes);
+    return write(content, limitBytes, _ -> true);
+  }
+
+  /// @param hasRoom gets the length before the result grows to it; false ends the writing
+  public static Optional<JsonBody> write(
+      Json.Content content, long limitBytes, LongPredicate hasRoom) {
+    var out = new Bounded(length -> length <= limitBytes && hasRoom.test(length));
     try {
       Json.write(out, false, content);
     } catch (IOException e) {
@@ -81,11 +88,11 @@ public final class JsonBody {
   /// Threading: confined to the thread that writes.
   private static final class Bounded extends OutputStream {
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-    private final long limitBytes;
+    private final LongPredicate fits;
     boolean exceeded;
 
-    Bounded(long limitBytes) {
-      this.limitBytes = limitBytes;
+    Bounded(LongPredicate fits) {
+      this.fits = fits;
     }
 
     @Override
@@ -95,7 +102,7 @@ public final class JsonBody {
 
     @Override
     public void write(byte[] part, int offset, int length) throws IOException {
-      exceeded |= bytes.size() + (long) length > limitBytes;
+      exceeded = exceeded || !fits.test(bytes.size() + (long) length);
       if (exceeded) {
         throw new IOException("the result is longer than its limit");
       }
