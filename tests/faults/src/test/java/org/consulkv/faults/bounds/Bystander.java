@@ -23,10 +23,16 @@ final class Bystander implements AutoCloseable {
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final int port;
+  private final Duration slowest;
   private Optional<String> complaint = Optional.empty();
 
   Bystander(int port) {
+    this(port, SLOWEST_ANSWER);
+  }
+
+  Bystander(int port, Duration slowest) {
     this.port = port;
+    this.slowest = slowest;
     var _ = thread.scheduleWithFixedDelay(this::ask, 0, 50, TimeUnit.MILLISECONDS);
   }
 
@@ -40,7 +46,7 @@ final class Bystander implements AutoCloseable {
     Request.Response response = request.send(port, Credentials.TOKEN);
     Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
     if (complaint.isEmpty()
-        && (!response.text().startsWith(expected) || time.compareTo(SLOWEST_ANSWER) > 0)) {
+        && (!response.text().startsWith(expected) || time.compareTo(slowest) > 0)) {
       complaint =
           Optional.of(
               "another client's %s got %s after %d ms"

@@ -95,17 +95,22 @@ class CallBoundsTest {
   @BeforeAll
   void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
       throws GeneralSecurityException, IOException {
+    methods = methodsOfAServer(folder);
+    publicKey = Issuer.newKeys().getPublic().getEncoded();
+    server = new LoadedServer(Files.createDirectory(folder.resolve("loaded")));
+    server.get("/v1/connect/ca/roots");
+  }
+
+  /// Starts a server to read the methods of its port from its log.
+  static List<String> methodsOfAServer(Path folder) throws IOException {
     Path probe = Files.createDirectory(folder.resolve("probe"));
     try (Node node =
         new Node(NodeSettings.alone(probe).secured(true).with("log_level", "\"debug\""))) {
       Matcher listed =
           Pattern.compile("calls of other agents: methods=\"?\\[(.*)]").matcher(node.start().log());
       assertThat(listed.find()).as(node.tail()).isTrue();
-      methods = List.of(listed.group(1).split(", "));
+      return List.of(listed.group(1).split(", "));
     }
-    publicKey = Issuer.newKeys().getPublic().getEncoded();
-    server = new LoadedServer(Files.createDirectory(folder.resolve("loaded")));
-    server.get("/v1/connect/ca/roots");
   }
 
   @AfterAll
@@ -243,7 +248,7 @@ class CallBoundsTest {
         command(30, Message.of(1, Message.of(2, "load-1"), 2, 1, 3, service, 4, check)));
   }
 
-  private static Message question(String secret) {
+  static Message question(String secret) {
     String question = "\0\1\0\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1";
     Message config = Message.of(5, 1, 10, 3, 15, Message.of());
     return Message.of(1, question, 2, 1, 3, "\n\0\0\t", 5, secret, 7, "consul.", 8, config);

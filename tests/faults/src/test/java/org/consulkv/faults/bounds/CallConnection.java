@@ -15,7 +15,7 @@ import java.util.Arrays;
 import javax.net.ssl.SSLSocketFactory;
 import org.consulkv.faults.node.Credentials;
 
-/// A connection to the server port with the certificate of a client agent.
+/// A connection to the server port with the certificate of a client agent, or without TLS.
 ///
 /// Threading: one thread sends; any thread may close it.
 final class CallConnection implements AutoCloseable {
@@ -39,12 +39,16 @@ final class CallConnection implements AutoCloseable {
   private long calls;
 
   CallConnection(int port, String method) throws IOException {
+    this(port, method, true);
+  }
+
+  CallConnection(int port, String method, boolean encrypted) throws IOException {
     this.method = method;
     plain = new Socket(InetAddress.getLoopbackAddress(), port);
     plain.setTcpNoDelay(true);
-    Socket tls = TLS.createSocket(plain, "server", port, true);
-    out = new DataOutputStream(new BufferedOutputStream(tls.getOutputStream(), CHUNK));
-    in = new DataInputStream(tls.getInputStream());
+    Socket socket = encrypted ? TLS.createSocket(plain, "server", port, true) : plain;
+    out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), CHUNK));
+    in = new DataInputStream(socket.getInputStream());
     out.writeBytes(method.equals(STREAM) ? "CKR1S" : "CKR1C");
     out.flush();
   }
@@ -66,6 +70,10 @@ final class CallConnection implements AutoCloseable {
       out.writeBytes(method);
       out.write(request);
     }
+  }
+
+  void flush() throws IOException {
+    out.flush();
   }
 
   void cancelLast() throws IOException {

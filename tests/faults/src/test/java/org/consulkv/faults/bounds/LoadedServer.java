@@ -34,6 +34,7 @@ final class LoadedServer implements AutoCloseable {
 
   private final Node node;
   private final Path saved;
+  private final int keys;
   private Bystander bystander;
   private int policies;
 
@@ -42,17 +43,22 @@ final class LoadedServer implements AutoCloseable {
   }
 
   LoadedServer(NodeSettings settings, Path folder) {
+    this(settings.secured(true), folder, KEYS, SERVICES);
+  }
+
+  /// A server with less data. The settings must enable access control.
+  LoadedServer(NodeSettings settings, Path folder, int keys, int services) {
+    this.keys = keys;
     node =
         new Node(
             settings
-                .secured(true)
                 .with("kv_history", "{ enabled = true }")
                 .with("telemetry", "{ prometheus_retention_time = \"1h\" }")
                 .withJavaOptions("-Xmx" + System.getProperty("faults.heap", "256m")));
     saved = folder.resolve("saved");
     try {
       node.start().awaitRegistered();
-      load();
+      load(services);
     } catch (RuntimeException | AssertionError e) {
       node.close();
       throw e;
@@ -60,7 +66,7 @@ final class LoadedServer implements AutoCloseable {
     bystander = new Bystander(httpPort());
   }
 
-  private void load() {
+  private void load(int services) {
     load(
         NODES,
         i ->
@@ -69,15 +75,15 @@ final class LoadedServer implements AutoCloseable {
             """
                 .formatted(i, i));
     load(
-        SERVICES,
+        services,
         i ->
             """
             {"Service":{"Verb":"set","Node":"load-%d",
               "Service":{"ID":"s%d","Service":"%s","Port":80,"Tags":["a","b"]}}}\
             """
-                .formatted(i % NODES, i, i < SERVICES / 2 ? "web" : "service-" + i));
+                .formatted(i % NODES, i, i < services / 2 ? "web" : "service-" + i));
     load(
-        KEYS,
+        keys,
         i -> "{\"KV\":{\"Verb\":\"set\",\"Key\":\"load/" + i + "\",\"Value\":\"eyJhIjoxfQ==\"}}");
   }
 
@@ -161,7 +167,7 @@ final class LoadedServer implements AutoCloseable {
   /// Kills the server, starts it with its data directory, and checks that it has the data.
   void restart() {
     restartAfter(() -> {});
-    assertThat(get("/v1/kv/load/?recurse&count").get("Count").intValue()).isEqualTo(KEYS);
+    assertThat(get("/v1/kv/load/?recurse&count").get("Count").intValue()).isEqualTo(keys);
   }
 
   /// Saves the data directory for [#reset]. Restarts the server.

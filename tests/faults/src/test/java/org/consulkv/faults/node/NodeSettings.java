@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -118,13 +119,18 @@ public record NodeSettings(
     return new NodeSettings(name, host, ports, dataDir, log, changed, distribution, javaOptions);
   }
 
+  /// The same with access control, also if it has neither TLS nor gossip encryption.
+  public NodeSettings withAccessControl() {
+    return with("acl", Objects.requireNonNull(Credentials.options(false).get("acl")));
+  }
+
   public boolean isSecured() {
     return options.containsKey("auto_encrypt");
   }
 
   /// The token that clients of this node send; empty for none.
   public String token() {
-    return isSecured() ? Credentials.TOKEN : "";
+    return options.getOrDefault("acl", "").contains(Credentials.TOKEN) ? Credentials.TOKEN : "";
   }
 
   public NodeSettings in(Path dataDirectory) {
