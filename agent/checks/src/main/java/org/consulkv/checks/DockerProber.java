@@ -13,7 +13,6 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.net.SocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,12 +27,11 @@ final class DockerProber implements Prober {
   private static final int RESPONSE_BYTES = 64 * 1024;
 
   private final ProbeNetwork network;
-  private final SocketAddress daemon;
+  private final DockerHost daemon;
   private final Probe.Docker probe;
   private final int outputLimit;
 
-  /// @param daemon the address of its socket
-  DockerProber(ProbeNetwork network, SocketAddress daemon, Probe.Docker probe, int outputLimit) {
+  DockerProber(ProbeNetwork network, DockerHost daemon, Probe.Docker probe, int outputLimit) {
     this.network = network;
     this.daemon = daemon;
     this.probe = probe;
@@ -166,8 +164,7 @@ final class DockerProber implements Prober {
             }
           };
       DockerRequest request = new DockerRequest(() -> request(method, path, body), listener);
-      Running connection =
-          ConnectAttempt.to(daemon, network.unix(), request, request.onConnectFailure());
+      Running connection = daemon.connect(network, request, request.onConnectFailure());
       synchronized (this) {
         call = connection;
         if (!cancelled) {
@@ -192,11 +189,11 @@ final class DockerProber implements Prober {
     return response.status().code() / 100 == 2;
   }
 
-  private static FullHttpRequest request(String method, String path, String body) {
+  private FullHttpRequest request(String method, String path, String body) {
     ByteBuf content = Unpooled.copiedBuffer(body, StandardCharsets.UTF_8);
     FullHttpRequest request =
         new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), path, content);
-    request.headers().set("Host", "docker");
+    request.headers().set("Host", daemon.authority());
     request.headers().set("Connection", "close");
     request.headers().set("Content-Type", "application/json");
     request.headers().set("Content-Length", content.readableBytes());

@@ -1,8 +1,6 @@
 package org.consulkv.checks;
 
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.checks.Prober.ProberFactory;
@@ -17,9 +15,8 @@ final class SystemProberFactory implements ProberFactory {
   private final Supplier<CheckTls> tls;
   private final Clock clock;
   private final boolean remoteOnly;
-  private static final String DOCKER_SOCKET = "/var/run/docker.sock";
-  private static final String UNIX_SCHEME = "unix://";
-
+  private final DockerHost dockerHost =
+      new DockerHost(System.getenv().getOrDefault("DOCKER_HOST", ""));
   private @Nullable ProbeNetwork network;
   private @Nullable CommandRunner commands;
 
@@ -43,8 +40,7 @@ final class SystemProberFactory implements ProberFactory {
       case Probe.Grpc grpc -> new GrpcProber(network(), grpc);
       case Probe.H2Ping h2ping -> new H2PingProber(network(), h2ping);
       case Probe.Script script -> new ScriptProber(commands(), script.args(), outputLimit);
-      case Probe.Docker docker ->
-          new DockerProber(network(), network().unixAddress(dockerSocket()), docker, outputLimit);
+      case Probe.Docker docker -> new DockerProber(network(), dockerHost, docker, outputLimit);
       case Probe.OsService unit -> new SystemdProber(commands(), "systemctl", unit.name());
     };
   }
@@ -55,13 +51,6 @@ final class SystemProberFactory implements ProberFactory {
     Duration half = Durations.divide(PeriodicCheck.interval(check), 2);
     Duration max = Duration.ofSeconds(10);
     return half.compareTo(max) < 0 ? half : max;
-  }
-
-  private static Path dockerSocket() {
-    return Optional.ofNullable(System.getenv("DOCKER_HOST"))
-        .filter(host -> host.startsWith(UNIX_SCHEME))
-        .map(host -> Path.of(host.substring(UNIX_SCHEME.length())))
-        .orElse(Path.of(DOCKER_SOCKET));
   }
 
   private ProbeNetwork network() {

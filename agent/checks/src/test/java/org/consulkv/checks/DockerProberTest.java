@@ -3,11 +3,16 @@ package org.consulkv.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DockerProberTest {
   private static final String OUTPUT = "to stdout\nto stderr\nend\n";
@@ -27,11 +32,40 @@ class DockerProberTest {
 
   private CheckResult run(Probe.Docker probe) {
     return SingleProbe.result(
-        new DockerProber(network, network.unixAddress(folder.resolve("docker")), probe, 4096));
+        new DockerProber(
+            network, new DockerHost("unix://" + folder.resolve("docker")), probe, 4096));
   }
 
   private FakeDocker docker(int exitCode) throws IOException {
     return new FakeDocker(folder.resolve("docker"), exitCode);
+  }
+
+  private CheckResult runAt(String host) {
+    var probe = new Probe.Docker("web", List.of("true"));
+    return SingleProbe.result(new DockerProber(network, new DockerHost(host), probe, 4096));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tcp://127.0.0.1:%d",
+        "tcp://localhost:%d/path",
+        "tcp://:%d",
+        "http://127.0.0.1:%d"
+      })
+  void reachesADaemonOverTcp(String host) throws IOException {
+    var listener =
+        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    try (var _ = new FakeDocker(listener, 0)) {
+      assertThat(runAt(host.formatted(listener.socket().getLocalPort())))
+          .isEqualTo(CheckResult.passing(OUTPUT));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ssh://user@host", "127.0.0.1:2375", "tcp://host:port"})
+  void namesTheVariableIfItCannotUseIt(String host) {
+    assertThat(runAt(host).output()).contains("invalid DOCKER_HOST");
   }
 
   @Test

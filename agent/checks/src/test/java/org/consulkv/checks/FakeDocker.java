@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The part of the Docker daemon that runs commands in containers, on a Unix socket. It has one
-/// container, `web`, in which every command writes to both outputs and returns the same exit code.
+/// The part of the Docker daemon that runs commands in containers. It has one container, `web`, in
+/// which every command writes to both outputs and returns the same exit code.
 final class FakeDocker implements AutoCloseable {
   private final ServerSocketChannel listener;
   private final int exitCode;
@@ -23,9 +23,15 @@ final class FakeDocker implements AutoCloseable {
   volatile boolean running;
 
   FakeDocker(Path socket, int exitCode) throws IOException {
+    this(
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+            .bind(UnixDomainSocketAddress.of(socket)),
+        exitCode);
+  }
+
+  FakeDocker(ServerSocketChannel listener, int exitCode) {
     this.exitCode = exitCode;
-    listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    listener.bind(UnixDomainSocketAddress.of(socket));
+    this.listener = listener;
     Thread.ofVirtual().start(this::serve);
   }
 
