@@ -66,9 +66,8 @@ public final class CheckRunners implements AutoCloseable {
     reporter = new ResultReporter(listener, settings.discardOutput());
   }
 
-  /// Creates further runners, which never connect to loopback or link-local addresses, whatever a
-  /// name resolves or a response redirects to. They use no proxy, because it would resolve the
-  /// names.
+  /// Creates further runners, which never connect to the [RefusedAddresses], whatever a name
+  /// resolves or a response redirects to. They use no proxy, because it would resolve the names.
   public CheckRunners forRemoteTargets(CheckListener listener, Supplier<CheckTls> tls) {
     return new CheckRunners(
         settings,

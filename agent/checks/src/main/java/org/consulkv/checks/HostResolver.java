@@ -1,7 +1,6 @@
 package org.consulkv.checks;
 
 import io.netty.util.NetUtil;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -33,7 +32,7 @@ final class HostResolver implements AutoCloseable {
     InetAddress[] addressesOf(String host) throws UnknownHostException;
   }
 
-  /// @param remoteOnly whether to refuse loopback, wildcard and link-local addresses
+  /// @param remoteOnly whether to refuse the [RefusedAddresses]
   HostResolver(NameService names, boolean remoteOnly) {
     this.remoteOnly = remoteOnly;
     this.names = names;
@@ -55,7 +54,9 @@ final class HostResolver implements AutoCloseable {
         host,
         addresses -> {
           List<InetAddress> allowed =
-              remoteOnly ? addresses.stream().filter(HostResolver::isRemote).toList() : addresses;
+              remoteOnly
+                  ? addresses.stream().filter(it -> !RefusedAddresses.contains(it)).toList()
+                  : addresses;
           if (allowed.isEmpty()) {
             failed.accept(
                 new ProbeException("dial " + host + ": " + ProbeTarget.NOT_FROM_SERVERS, null));
@@ -64,16 +65,6 @@ final class HostResolver implements AutoCloseable {
           }
         },
         failed);
-  }
-
-  private static boolean isRemote(InetAddress address) {
-    InetAddress plain = address instanceof Inet6Address ? withoutMapping(address) : address;
-    return !plain.isLoopbackAddress() && !plain.isAnyLocalAddress() && !plain.isLinkLocalAddress();
-  }
-
-  /// A name may resolve to an IPv4 address in the form `::ffff:127.0.0.1`.
-  private static InetAddress withoutMapping(InetAddress address) {
-    return InetAddress.ofLiteral(NetUtil.bytesToIpAddress(address.getAddress()));
   }
 
   private void resolveAny(

@@ -26,7 +26,7 @@ class HostResolverTest {
   }
 
   @Test
-  void refusesEverySpellingOfALocalAddressForTheServers() {
+  void refusesEverySpellingOfALocalOrMetadataAddressForTheServers() {
     try (var resolver =
         new HostResolver(host -> new InetAddress[] {InetAddress.ofLiteral(host)}, true)) {
       for (String host :
@@ -41,6 +41,18 @@ class HostResolverTest {
               "::ffff:7f00:1",
               "::ffff:0:0",
               "::ffff:a9fe:a9fe",
+              "0.1.2.3",
+              "fd00:ec2::254",
+              "fd00:ec2::23",
+              "fd20:ce::254",
+              "100.100.100.200",
+              "168.63.129.16",
+              "192.0.0.192",
+              "::ffff:100.100.100.200",
+              "::169.254.169.254",
+              "64:ff9b::169.254.169.254",
+              "64:ff9b:1::6464:64c8",
+              "2002:a9fe:a9fe::1",
               "fe80::1%1")) {
         assertThat(resolve(resolver, host))
             .as(host)
@@ -48,7 +60,9 @@ class HostResolverTest {
             .withThrowableThat()
             .withMessageContaining("loopback");
       }
-      assertThat(resolve(resolver, "10.0.0.1").join()).hasSize(1);
+      for (String host : List.of("10.0.0.1", "100.100.100.201", "fd00::1", "64:ff9b::10.0.0.1")) {
+        assertThat(resolve(resolver, host).join()).hasSize(1);
+      }
     }
   }
 

@@ -14,6 +14,7 @@ import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.ProbeTargets;
+import org.consulkv.checks.RefusedAddresses;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.request.QueryString;
@@ -168,7 +169,7 @@ public final class BindingReader {
     if (!probeFrom.equals("servers")) {
       return OwnChecks.of(agentNode(request), definition);
     }
-    if (ProbeTarget.isLocal(ProbeTarget.address(target))) {
+    if (RefusedAddresses.containsTarget(target)) {
       throw ApiRequest.badRequest("Invalid check: " + ProbeTarget.NOT_FROM_SERVERS);
     }
     return OwnChecks.of(OwnCheck.SERVERS, definition);

@@ -14,8 +14,8 @@ public final class ProbeTarget {
 
   /// The error for a local target of a check that the servers run.
   public static final String NOT_FROM_SERVERS =
-      "the servers do not probe loopback or link-local addresses; use an address that all of them"
-          + " reach, or probe-from=agent";
+      "the servers do not probe loopback or link-local addresses, nor the metadata services of"
+          + " clouds; use an address that all of them reach, or probe-from=agent";
 
   private static final Pattern AUTHORITY =
       Pattern.compile("^(?:[A-Za-z]+://(?:[^/?#]*@)?)?([^/?#]*)");
