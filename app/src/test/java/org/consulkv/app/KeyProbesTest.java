@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
@@ -58,9 +59,18 @@ class KeyProbesTest {
   @Test
   void heartbeatsOutliveAnAgentAndItsProbesFollowItsName() throws IOException {
     try (var server = new TestAgent("")) {
+      String address = "127.0.0.1:" + server.port;
       try (var first = client(server, "first")) {
         first.put("/v1/kv/probed?tcp=127.0.0.1:" + server.port, "");
         first.put("/v1/kv/beating?check-ttl=1h", "");
+        first.put(
+            "/v1/agent/check/register",
+            "{\"Name\":\"c\",\"TCP\":\"" + address + "\",\"Interval\":\"1s\"}");
+        for (int i = 0; i < 40; i++) { // more than one batch
+          server.put("/v1/kv/named/" + i + "?check=first/c", "");
+        }
+        server.put("/v1/kv/mixed?check=first/c&tcp=%7Bvalue%7D&interval=1s", address);
+        Await.until(() -> passes(server, "mixed"));
         Await.until(() -> passes(server, "probed"));
         first.terminate();
       }
@@ -71,6 +81,20 @@ class KeyProbesTest {
 
       try (var second = client(server, "second")) {
         Await.until(() -> passes(second, "probed"));
+        Await.until(() -> passes(second, "mixed") && passes(second, "named/9"));
+        assertThat(server.get("/v1/kv-health/?recurse")).doesNotContain("not in the catalog");
+      }
+    }
+  }
+
+  @Test
+  void theServersRefuseTheAddressOfAMetadataService() throws IOException {
+    try (var agent = new TestAgent("")) {
+      for (String check :
+          List.of("tcp=100.100.100.200:80", "http=http://%5Bfd00:ec2::254%5D/latest")) {
+        assertThat(agent.put("/v1/kv/k?probe-from=servers&" + check, ""))
+            .startsWith("400")
+            .contains("metadata");
       }
     }
   }

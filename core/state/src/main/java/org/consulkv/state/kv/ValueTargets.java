@@ -32,7 +32,7 @@ public final class ValueTargets {
         : view.first(BindingTables.ID, key, WatchSet.NONE).filter(ValueTargets::followsValue);
   }
 
-  static boolean followsValue(BoundKey bound) {
+  public static boolean followsValue(BoundKey bound) {
     return bound.ownId().startsWith(ID_MARK);
   }
 

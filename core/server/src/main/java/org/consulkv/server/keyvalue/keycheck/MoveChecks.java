@@ -11,11 +11,13 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.state.Index;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.Binding.CheckRef;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
@@ -28,9 +30,12 @@ import org.consulkv.state.txn.TxnCommand;
 import org.consulkv.state.txn.TxnOp;
 import org.consulkv.state.txn.TxnOutcome;
 
-/// Gives a renamed agent the checks that it probed under its former name. It binds their keys
-/// again, which servers of all releases can apply. If another machine has taken the former name,
-/// the checks stay with that one.
+/// Makes keys follow a renamed agent: the checks that it probed under its former name, and the
+/// checks of its node that keys name. It binds those keys again. If another machine has taken the
+/// former name, the checks stay with that one.
+///
+/// No index has the nodes of named checks, so this reads all bindings, outside the event loop. That
+/// happens once for each rename.
 public record MoveChecks(String formerNode, String node) implements Action<Void> {
   private static final int BATCH_KEYS = 32;
 
@@ -43,10 +48,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
 
   @Override
   public Permission permission(Context context) {
-    Permission own = AgentPermissions.toWriteNode(node);
-    return nextBatch(context.snapshot()).isEmpty()
-        ? own
-        : own.and(AgentPermissions.toWriteNode(formerNode));
+    return AgentPermissions.toWriteNode(node);
   }
 
   @Override
@@ -61,14 +63,24 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
 
   @Override
   public CompletableFuture<Void> run(Context context) {
-    return move(context, context.snapshot());
+    return CompletableFuture.completedFuture(Bytes.EMPTY)
+        .thenComposeAsync(start -> move(context, start), Thread::startVirtualThread);
   }
 
-  private CompletableFuture<Void> move(Context context, Snapshot state) {
-    List<TxnOp> batch = nextBatch(state);
+  /// @param from the encoded key at which to continue
+  private CompletableFuture<Void> move(Context context, Bytes from) {
+    Snapshot state = context.store().snapshot();
+    List<BoundKey> batch = nextBatch(state, from);
     if (batch.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
+    // Only now, so that an agent without keys needs no permission for its former name.
+    Caller caller = context.caller();
+    AgentPermissions.toWriteNode(formerNode)
+        .denial(caller.authorizer())
+        .ifPresent(denial -> {
+          throw caller.denied(denial);
+        });
     // Registering the id under the new name removes the former node.
     if (!hasId(state, node)) {
       throw new ApiException(ErrorKind.REFUSED, "the new name is not in the catalog yet");
@@ -77,13 +89,14 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
       return CompletableFuture.completedFuture(null);
     }
     return context
-        .propose(new TxnCommand(batch))
+        .proposer()
+        .propose(rebind(state, batch), caller.id(), caller::accessor, probeGrants(batch))
         .thenComposeAsync(
             outcome -> {
               if (!(outcome instanceof TxnOutcome.Committed)) {
                 throw new ApiException(ErrorKind.CONFLICT, "a key was written meanwhile");
               }
-              return move(context, context.store().snapshot());
+              return move(context, batch.getLast().key().encoded());
             },
             Thread::startVirtualThread);
   }
@@ -95,23 +108,56 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
         .isPresent();
   }
 
-  private List<TxnOp> nextBatch(Snapshot state) {
-    List<TxnOp> batch = new ArrayList<>();
-    TreeScan<BoundKey> rows =
-        state.prefix(BindingTables.OWN_CHECK, Index.nameKey(formerNode), WatchSet.NONE);
-    for (BoundKey row = rows.next();
-        row != null && batch.size() < 2 * BATCH_KEYS;
-        row = rows.next()) {
-      Binding old = row.binding();
-      OwnCheck own = Objects.requireNonNull(old.own());
-      // Binding a literal `{value}` again would start to probe a value that nobody has authorized.
-      if (own.dependsOnNode() && !ValueTargets.isLiteral(row)) {
-        long index = KvApply.entry(state, row.key()).orElseThrow().modifyIndex();
-        var moved = new Binding(old.checks(), own.withNode(node), old.deleteAfter());
-        batch.add(new TxnOp.KvOp(KvVerb.CHECK_INDEX, row.key(), Bytes.EMPTY, 0, index, ""));
-        batch.add(new TxnOp.KvOp(KvVerb.BIND, row.key(), Bytes.EMPTY, 0, 0, "").withBinding(moved));
+  private List<BoundKey> nextBatch(Snapshot state, Bytes from) {
+    List<BoundKey> batch = new ArrayList<>();
+    TreeScan<BoundKey> rows = state.everything(BindingTables.ID, WatchSet.NONE);
+    rows.skipTo(from);
+    for (BoundKey row = rows.next(); row != null && batch.size() < BATCH_KEYS; row = rows.next()) {
+      // Binding these again would start a probe that nobody has authorized.
+      boolean isStopped = row.isSuspended() || ValueTargets.isLiteral(row);
+      if (!isStopped && !moved(row.binding()).equals(row.binding())) {
+        batch.add(row);
       }
     }
     return batch;
+  }
+
+  private Binding moved(Binding old) {
+    List<CheckRef> checks =
+        old.checks().stream()
+            .map(
+                ref -> isFormer(ref.node()) ? new CheckRef(node, ref.id(), ref.onlyService()) : ref)
+            .toList();
+    OwnCheck own = old.own();
+    if (own != null && own.dependsOnNode() && isFormer(own.node())) {
+      own = own.withNode(node);
+    }
+    return new Binding(checks, own, old.deleteAfter());
+  }
+
+  private boolean isFormer(String name) {
+    return FoldedName.same(name, formerNode);
+  }
+
+  private TxnCommand rebind(Snapshot state, List<BoundKey> batch) {
+    List<TxnOp> ops = new ArrayList<>();
+    for (BoundKey row : batch) {
+      long index = KvApply.entry(state, row.key()).orElseThrow().modifyIndex();
+      ops.add(new TxnOp.KvOp(KvVerb.CHECK_INDEX, row.key(), Bytes.EMPTY, 0, index, ""));
+      ops.add(
+          new TxnOp.KvOp(KvVerb.BIND, row.key(), Bytes.EMPTY, 0, 0, "")
+              .withBinding(moved(row.binding())));
+    }
+    return new TxnCommand(ops);
+  }
+
+  /// A key that names a check of this node may have its value probed from anywhere. The caller
+  /// needs no permission for that probe, because neither it nor the value changes.
+  private List<Ownership> probeGrants(List<BoundKey> batch) {
+    return batch.stream()
+        .filter(ValueTargets::followsValue)
+        .map(row -> Ownership.ofProbes(Objects.requireNonNull(moved(row.binding()).own()).node()))
+        .distinct()
+        .toList();
   }
 }
