@@ -76,6 +76,11 @@ final class InstrumentedStateMachine<R> implements StateMachine<R> {
   }
 
   @Override
+  public boolean erasesData(R outcome) {
+    return machine.erasesData(outcome);
+  }
+
+  @Override
   public SnapshotImage capture() {
     long start = System.nanoTime();
     SnapshotImage image = machine.capture();

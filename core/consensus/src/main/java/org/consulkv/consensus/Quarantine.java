@@ -12,9 +12,10 @@ import org.consulkv.base.file.DurableFiles;
 import org.consulkv.ports.Clock;
 
 /// The directory `damaged`, with one folder for each repair. The latest has the damaged files for
-/// examination. The others are empty, and count the repairs of the last day.
+/// examination, until it is a day old or a key is purged. The others are empty, and count the
+/// repairs of the last day.
 ///
-/// Threading: used by one repair at a time.
+/// Threading: guarded by its own lock.
 final class Quarantine {
   static final int REPAIRS_PER_DAY = 5;
 
@@ -27,7 +28,7 @@ final class Quarantine {
   }
 
   /// Returns why no further repair may start; empty if one may.
-  Optional<String> refusal() throws IOException {
+  synchronized Optional<String> refusal() throws IOException {
     int recent = 0;
     for (Path folder : folders()) {
       recent += isRecent(folder) ? 1 : 0;
@@ -43,7 +44,7 @@ final class Quarantine {
   }
 
   /// Deletes the files of earlier repairs.
-  void empty() throws IOException {
+  synchronized void empty() throws IOException {
     for (Path folder : folders()) {
       if (isRecent(folder)) {
         try (Stream<Path> files = Files.list(folder)) {
@@ -57,8 +58,17 @@ final class Quarantine {
     }
   }
 
+  /// Deletes the folders that are more than a day old.
+  synchronized void expire() throws IOException {
+    for (Path folder : folders()) {
+      if (!isRecent(folder)) {
+        LogDirectory.deleteTree(folder);
+      }
+    }
+  }
+
   /// Returns a new folder, and empties the others.
-  Path newFolder() throws IOException {
+  synchronized Path newFolder() throws IOException {
     empty();
     Path folder = directory.resolve(Long.toString(clock.now().toEpochMilli()));
     DurableFiles.createDirectories(folder);

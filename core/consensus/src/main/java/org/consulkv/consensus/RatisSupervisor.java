@@ -104,6 +104,7 @@ final class RatisSupervisor<R> {
     launcher = new RatisLauncher<>(config, replica, directory, loader, rpc);
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
+    replica.onErasure(scrubber::discardSetAside);
     outage = beforeStart();
   }
 

@@ -31,6 +31,7 @@ final class Replica<R> {
   private volatile long commands;
   private volatile @Nullable Restored restored;
   private final AtomicLong restoredBytes = new AtomicLong();
+  private volatile Runnable onErasure = () -> {};
   private final AppliedBytes bytes = new AppliedBytes();
 
   /// Futures that complete when an entry is applied, by its index.
@@ -86,6 +87,12 @@ final class Replica<R> {
     return bytes;
   }
 
+  /// Sets the action that follows a command that [erases data][StateMachine#erasesData]. It runs on
+  /// the apply thread, and must not block.
+  void onErasure(Runnable action) {
+    onErasure = action;
+  }
+
   /// Applies an entry.
   ///
   /// @param local the batch of the entry, if its commands were proposed on this server
@@ -107,6 +114,11 @@ final class Replica<R> {
       throw broken;
     } finally {
       lock.unlock();
+    }
+    for (R outcome : outcomes) {
+      if (machine.erasesData(outcome)) {
+        onErasure.run();
+      }
     }
     if (local != null) {
       local.complete(outcomes);

@@ -1,6 +1,7 @@
 package org.consulkv.consensus;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.base.file.DirectInput;
@@ -25,6 +27,10 @@ import org.slf4j.LoggerFactory;
 /// Reads the log and the snapshots in the background, so that damage is found before they are
 /// needed. The state in memory is intact then, so a new snapshot replaces the damaged file, without
 /// other servers.
+///
+/// It also deletes the files that repairs have set aside, because they hold former values of keys.
+/// A purge deletes them at once. A server does not notice a purge that precedes its repair or
+/// arrives within a snapshot, so they also expire after a day.
 ///
 /// Threading: thread-safe. Rounds run on a thread of their own, which owns the fields that are not
 /// volatile.
@@ -48,6 +54,7 @@ final class Scrubber implements AutoCloseable {
   private volatile ServerCondition condition = ServerCondition.HEALTHY;
   private volatile long staleTerm;
   private final AtomicBoolean woken = new AtomicBoolean();
+  private final AtomicBoolean discarding = new AtomicBoolean();
   private int damagedRounds;
   private boolean repairing;
   private long bytes;
@@ -86,6 +93,31 @@ final class Scrubber implements AutoCloseable {
     }
   }
 
+  /// Deletes all files that were set aside, in the background.
+  void discardSetAside() {
+    if (discarding.compareAndSet(false, true)) {
+      try {
+        thread.execute(this::discardIfAsked);
+      } catch (RejectedExecutionException _) {
+        // The server is stopping. It applies the purge again when it starts.
+      }
+    }
+  }
+
+  private void discardIfAsked() {
+    try {
+      if (discarding.getAndSet(false)) {
+        directory.quarantine().empty();
+        directory.snapshots().deleteSetAside();
+      }
+    } catch (IOException | UncheckedIOException e) {
+      discarding.set(true);
+      LOG.atWarn()
+          .addKeyValue("error", e.getMessage())
+          .log("failed to delete damaged files after a purge, will retry");
+    }
+  }
+
   ServerCondition condition() {
     return condition;
   }
@@ -103,6 +135,7 @@ final class Scrubber implements AutoCloseable {
 
   private Duration round() {
     RaftState running = node.get();
+    discardIfAsked();
     try {
       Optional<Finding> found = running == null ? Optional.empty() : find(running.commitIndex());
       if (running != null && found.isEmpty() && staleTerm != 0) {
@@ -113,6 +146,7 @@ final class Scrubber implements AutoCloseable {
         staleTerm = 0;
         damagedRounds = 0;
         repairing = false;
+        directory.quarantine().expire();
         return MIN_PAUSE.plusSeconds(bytes / BYTES_PER_SECOND);
       }
       // A second round must confirm it, because the log may have changed the file meanwhile.

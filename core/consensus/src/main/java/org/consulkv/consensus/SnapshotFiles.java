@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe, but only one thread at a time may call [#write] and [#retain].
 final class SnapshotFiles {
   private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
+  private static final String SET_ASIDE_SUFFIX = ".damaged";
   private static final int MAGIC = 0x636b7631; // "ckv1"
   private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES + Integer.BYTES;
   private static final int BUFFER_BYTES = 1 << 16;
@@ -157,16 +158,35 @@ final class SnapshotFiles {
     return "snapshot." + at.getTerm() + "_" + at.getIndex();
   }
 
-  /// Renames a damaged snapshot so that it is not read again but can still be examined.
+  /// Renames a damaged snapshot so that it is not read again but can be examined until the next one
+  /// is written.
   void setAside(Snapshot damaged) throws IOException {
     Files.move(
         damaged.file(),
-        directory.resolve(damaged.file().getFileName() + ".damaged"),
+        directory.resolve(damaged.file().getFileName() + SET_ASIDE_SUFFIX),
         StandardCopyOption.REPLACE_EXISTING);
     newestFirst();
   }
 
-  /// Deletes old snapshots and unfinished files. Keeps the newest snapshot, and up to `count` in
+  /// Deletes the snapshots that were [set aside][#setAside].
+  void deleteSetAside() throws IOException {
+    deleteAll(SET_ASIDE_SUFFIX);
+  }
+
+  private void deleteAll(String suffix) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return;
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : (Iterable<Path>) files::iterator) {
+        if (file.toString().endsWith(suffix)) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  /// Deletes old, damaged and unfinished snapshots. Keeps the newest snapshot, and up to `count` in
   /// total of those after which the log has all entries.
   ///
   /// @param logStart index of the first entry in the log
@@ -178,13 +198,8 @@ final class SnapshotFiles {
         Files.deleteIfExists(old.file());
       }
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : (Iterable<Path>) files::iterator) {
-        if (file.toString().endsWith(DurableFiles.TEMPORARY_SUFFIX)) {
-          Files.deleteIfExists(file);
-        }
-      }
-    }
+    deleteAll(DurableFiles.TEMPORARY_SUFFIX);
+    deleteSetAside();
     newestFirst();
   }
 

@@ -17,6 +17,8 @@ final class RecordingStateMachine implements StateMachine<Long> {
   /// A command that makes a snapshot unreadable, like a later version of the state.
   static final String OF_A_LATER_RELEASE = "later-release";
 
+  static final String PURGE = "purge";
+
   private final List<String> commands = new ArrayList<>();
   private final List<Integer> entrySizes = new CopyOnWriteArrayList<>();
   private volatile Runnable beforeApply = () -> {};
@@ -30,6 +32,13 @@ final class RecordingStateMachine implements StateMachine<Long> {
   @Override
   public long stagedBytes() {
     return stagedBytes;
+  }
+
+  @Override
+  public boolean erasesData(Long position) {
+    synchronized (commands) {
+      return commands.get(position.intValue() - 1).equals(PURGE);
+    }
   }
 
   /// Runs on the apply thread before each entry.

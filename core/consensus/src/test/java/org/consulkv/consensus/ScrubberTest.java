@@ -2,6 +2,7 @@ package org.consulkv.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,36 @@ class ScrubberTest {
       LogDirectory.deleteTree(server.snapshots());
       scrub(server);
       assertThat(server.reopen().stateMachine().commands()).containsExactly("first", "second");
+    }
+  }
+
+  @Test
+  void aPurgeDeletesTheFilesThatWereSetAsideButNotTheCountOfRepairs() throws IOException {
+    try (RestartableLog server = new RestartableLog(directory).open()) {
+      server.commit("first");
+      server.commit("second");
+      Damage.flip(server, "first");
+      scrub(server);
+      Path snapshot = Files.createFile(server.snapshots().resolve("snapshot.1_1.damaged"));
+      File[] repairs = server.config().directory().resolve("damaged").toFile().listFiles();
+      assertThat(repairs).anyMatch(folder -> folder.list().length > 0);
+
+      server.commit(RecordingStateMachine.PURGE);
+
+      Await.until(() -> Files.notExists(snapshot));
+      assertThat(repairs).allSatisfy(folder -> assertThat(folder).isEmptyDirectory());
+    }
+  }
+
+  @Test
+  void filesThatWereSetAsideExpireAfterADay() throws IOException {
+    try (RestartableLog server = new RestartableLog(directory).open()) {
+      server.commit("first");
+      Path old = Files.createDirectories(server.config().directory().resolve("damaged/1/log"));
+
+      server.log().scrub();
+
+      Await.until(() -> Files.notExists(old));
     }
   }
 

@@ -34,6 +34,12 @@ public interface StateMachine<R> {
     return 0;
   }
 
+  /// Whether the command with this outcome has erased data for good, so that the log must not keep
+  /// copies of its files that it does not need.
+  default boolean erasesData(R outcome) {
+    return false;
+  }
+
   /// An immutable state.
   interface SnapshotImage {
     /// Writes the state. Always writes the same bytes.

@@ -275,6 +275,11 @@ public final class Store implements StateMachine<Outcome> {
     return upload.partBytes();
   }
 
+  @Override
+  public boolean erasesData(Outcome outcome) {
+    return outcome instanceof HistoryOutcome.Purged;
+  }
+
   /// Writing the image waits for the [#exactSnapshot].
   @Override
   public SnapshotImage capture() {
