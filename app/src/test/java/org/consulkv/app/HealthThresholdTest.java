@@ -187,6 +187,7 @@ class HealthThresholdTest {
     }
     assertThat(http(agent, passing + "&filter=Node.Node==n1")).isEqualTo("1 below");
     assertThat(http(agent, "health/service/" + service)).isEqualTo("1 2 3 4 5");
+    register(service, "passing", "critical");
     assertThat(http(agent, "query/" + service + "/execute")).isEqualTo("1 2 3 4 below");
     assertThat(dns(agent, service + ".query")).isEqualTo("1 2 3 4 below");
     Await.until(() -> http(agent, passing + "&cached").equals("1 2 3 4 below"));
@@ -200,6 +201,75 @@ class HealthThresholdTest {
 
     assertThat(recovery.join()).isEqualTo("1 2");
     Await.until(() -> dns(agent, service + ".service").equals("1 2"));
+  }
+
+  private String execute(TestAgent agent, String name, String service) {
+    String query = "{'Name':'%s','Service':{%s}}".formatted(name, service);
+    assertThat(both.east.answer("POST", "/v1/query", query.replace('\'', '"'))).startsWith("200");
+    return http(agent, "query/" + name + "/execute");
+  }
+
+  @Test
+  void aPreparedQueryDoesNotCountTheChecksThatItIgnores() {
+    register("t-ignore", "passing", "passing", "passing", "critical");
+    for (int i = 1; i <= 4; i++) {
+      write(
+          both.east,
+          "catalog/register",
+          """
+          {'Node':'n%d','SkipNodeUpdate':true,
+           'Check':{'Name':'broken','ServiceID':'t-ignore','Status':'critical'}}
+          """
+              .formatted(i));
+    }
+    String target = "'Service':'t-ignore'";
+
+    assertThat(execute(both.east, "ignoring", target + ",'IgnoreCheckIDs':['broken']"))
+        .isEqualTo("1 2 3");
+    assertThat(dns(both.east, "ignoring.query")).isEqualTo("1 2 3");
+    assertThat(execute(both.east, "counting", target)).isEqualTo("1 2 3 4 below");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"east", "inside"})
+  void aLookupThatAcceptsWarningsCountsThem(String at) {
+    TestAgent agent = both.agent(at);
+    String service = "t-warn-" + at;
+    String target = "'Service':'" + service + "'";
+    register(service, "warning", "warning", "warning", "critical");
+
+    assertThat(dns(agent, service + ".service")).isEqualTo("1 2 3");
+    assertThat(execute(agent, "lenient-" + at, target)).isEqualTo("1 2 3");
+    assertThat(execute(agent, "strict-" + at, target + ",'OnlyPassing':true"))
+        .isEqualTo("1 2 3 4 below");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"east", "inside"})
+  void aSelectionWithEnoughPassingInstancesGetsNoFailingOne(String at) throws IOException {
+    TestAgent agent = both.agent(at);
+    String service = "t-part-" + at;
+    register(service, "passing", "passing", "critical", "critical", "critical");
+    String path = "health/service/" + service + "?passing&filter=Node.Node!=n5";
+
+    assertThat(http(agent, path)).isEqualTo("1 2 below");
+    assertThat(http(agent, path + "&cached")).isEqualTo("1 2 below");
+    assertThat(execute(agent, "part-" + at, "'Service':'" + service + "','Tags':['!t5']"))
+        .isEqualTo("1 2");
+    try (Response stream = stream(agent, path + "&changes")) {
+      BufferedReader events = events(stream);
+      assertThat(until(events, "\"sync\"")).isEqualTo("1 2");
+      register(service, "passing", "critical");
+      assertThat(until(events, "\"Last\":true")).isEqualTo("2 3 4");
+    }
+  }
+
+  private static String until(BufferedReader events, String end) throws IOException {
+    var text = new StringBuilder();
+    while (text.indexOf(end) < 0) {
+      text.append(nextEvent(events));
+    }
+    return summary(text.toString(), false);
   }
 
   private void query(String service, String failover) {
@@ -414,6 +484,26 @@ class HealthThresholdTest {
 
       cluster.stop(server);
       cluster.start("server", ALONE + THRESHOLDS);
+
+      Await.until(() -> http(client, cached).equals("1 below"));
+    }
+  }
+
+  @Test
+  void withoutServersAnAgentCountsItsOwnResults(@TempDir Path folder) throws IOException {
+    try (var cluster = new TestCluster(folder)) {
+      TestAgent server = cluster.start("server", ALONE + THRESHOLDS);
+      TestAgent client = cluster.start("client", TestCluster.CLIENT);
+      Await.until(cluster::allRead);
+      write(
+          client,
+          "agent/service/register",
+          "{'Name':'t-own','Address':'10.0.0.1','Check':{'TTL':'1h','Status':'passing'}}");
+      String cached = "health/service/t-own?passing&cached";
+      Await.until(() -> http(client, cached).equals("1"));
+      cluster.stop(server);
+
+      write(client, "agent/check/fail/service:t-own", "");
 
       Await.until(() -> http(client, cached).equals("1 below"));
     }

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.node.view.Views;
+import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -59,9 +60,20 @@ record LocalOverlay(LocalInstances local, Runnable onServed) implements Views.Ov
             Stream.concat(original.rows().stream().filter(one -> !isHere(one)), now.stream())
                 .sorted(Comparator.comparing(original.subject()::id))
                 .toList();
-        corrected = View.of(original.subject(), original.head(), rows);
+        corrected = View.of(original.subject(), headOf(rows), rows);
       }
       return corrected;
+    }
+
+    /// Decides again whether the service is below its threshold, unless that needs hidden rows.
+    private View.Head headOf(List<Health> rows) {
+      View.Head head = original.head();
+      if (head.hidesRows()) {
+        return head;
+      }
+      boolean below =
+          InstanceSet.share(rows, head.position().thresholdPercent()).isBelowThreshold();
+      return new View.Head(head.position(), head.restoreIndex(), false, below);
     }
   }
 }

@@ -138,7 +138,7 @@ public final class ViewResponses {
       Zone zone, View<Health> view, DnsQuery general, ResponseBuilder builder) {
     Record asked = Objects.requireNonNull(general.question());
     var question = new Question(asked.getName(), asked.getType(), InetAddress.getLoopbackAddress());
-    var instances = new InstanceSet(view.rows(), view.head().belowThreshold());
+    var instances = InstanceSet.of(view);
     return new Lookup(zone, QueryExecutor.NONE, serial.getAsLong())
         .answer(instances, view.position().permissions() != 0, question)
         .map(answer ->

@@ -209,13 +209,13 @@ public final class Lookup {
           service(instances, catalogReader.health(service.service()), service, question);
       case OfConnect(var service, var _) ->
           instances.answer(
-              usable(catalogReader.connectHealth(service), Optional.empty()),
+              usable(catalogReader.connectHealth(service)),
               question,
               zone.serviceTtl(service),
               Order.ANY);
       case OfIngress(var service, var _) ->
           instances.answer(
-              usable(catalogReader.ingressHealth(service), Optional.empty()),
+              usable(catalogReader.ingressHealth(service)),
               question,
               zone.serviceTtl(service),
               Order.ANY);
@@ -227,7 +227,7 @@ public final class Lookup {
   private Answer service(
       InstanceAnswers answers, InstanceSet all, OfService name, Question question) {
     return answers.answer(
-        atPort(usable(all, name.tag()), name.port()),
+        usable(atPort(tagged(all, name.tag()), name.port())),
         question,
         zone.serviceTtl(name.service()),
         Order.ANY);
@@ -241,13 +241,15 @@ public final class Lookup {
     return datacenter.isPresent() && !zone.isLocal(datacenter.get());
   }
 
-  private InstanceSet usable(InstanceSet all, Optional<String> tag) {
-    HealthFilter health = HealthFilter.of(zone.config().onlyPassing());
-    return all.with(
-        all.instances().stream()
-            .filter(instance -> tag.isEmpty() || hasTag(instance.service(), tag.get()))
-            .filter(instance -> health.admits(instance, all.belowThreshold()))
-            .toList());
+  private InstanceSet usable(InstanceSet selected) {
+    return selected.admittedBy(HealthFilter.of(zone.config().onlyPassing()));
+  }
+
+  private static InstanceSet tagged(InstanceSet all, Optional<String> tag) {
+    return tag.isEmpty()
+        ? all
+        : all.with(
+            all.instances().stream().filter(one -> hasTag(one.service(), tag.get())).toList());
   }
 
   /// The instances that have a port of this name, with it as their port; all if no port is named.

@@ -5,7 +5,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 
 /// The health that a lookup requires of instances. Every lookup decides with [#admits].
-public enum HealthFilter {
+public enum HealthFilter implements InstanceSet.Admission {
   ANY,
   NOT_CRITICAL,
   PASSING;
@@ -15,9 +15,7 @@ public enum HealthFilter {
     return onlyPassing ? PASSING : NOT_CRITICAL;
   }
 
-  /// Whether a lookup returns the instance.
-  ///
-  /// @param belowThreshold the [InstanceSet#belowThreshold] of its service
+  @Override
   public boolean admits(Health instance, boolean belowThreshold) {
     List<Check> checks = instance.checks();
     for (int i = 0; i < checks.size(); i++) {

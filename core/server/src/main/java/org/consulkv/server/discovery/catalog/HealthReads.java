@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
@@ -92,7 +93,8 @@ public final class HealthReads {
     INGRESS
   }
 
-  /// The instances of a service that have all of the tags.
+  /// The instances of a service that have all of the tags. As in Consul, tags have no effect on
+  /// [Target#CONNECT].
   public record Instances(
       String service,
       Target target,
@@ -101,6 +103,10 @@ public final class HealthReads {
       ListOptions<Health> options,
       WanAddresses addresses)
       implements ViewRead<Health, List<Health>> {
+    public Instances {
+      tags = target == Target.CONNECT ? List.of() : tags;
+    }
+
     @Override
     public Indexed<List<Health>> evaluate(ReadContext context) {
       Snapshot snapshot = context.snapshot();
@@ -117,7 +123,7 @@ public final class HealthReads {
           && context.authorizer().allows(Resource.SERVICE, Access.READ, service)) {
         context.reportBelowThreshold();
       }
-      return new Indexed<>(found.index(), select(all, snapshot));
+      return new Indexed<>(found.index(), select(all, context.authorizer(), snapshot));
     }
 
     @Override
@@ -129,7 +135,7 @@ public final class HealthReads {
 
     @Override
     public List<Health> select(View<Health> view, Snapshot meter) {
-      return select(InstanceSet.of(view), meter);
+      return select(InstanceSet.of(view), Authorizer.UNRESTRICTED, meter);
     }
 
     @Override
@@ -137,19 +143,26 @@ public final class HealthReads {
       return health != HealthFilter.ANY && view.head().belowThreshold();
     }
 
-    private List<Health> select(InstanceSet all, Snapshot snapshot) {
+    private List<Health> select(InstanceSet all, Authorizer caller, Snapshot snapshot) {
       List<Health> tagged = CatalogReads.tagged(snapshot, all.instances(), Health::service, tags);
       List<Health> selected = options.of(snapshot, tagged, Health::node);
-      return addresses.health(admitted(selected, all.belowThreshold()));
+      return addresses.health(admitted(all.with(selected), caller));
     }
 
-    private List<Health> admitted(List<Health> instances, boolean belowThreshold) {
+    /// Instances that the caller may not read do not count, but stay for the result's filter.
+    private List<Health> admitted(InstanceSet selected, Authorizer caller) {
+      List<Health> instances = selected.instances();
       if (health == HealthFilter.ANY) {
         return instances;
       }
+      boolean below =
+          selected.belowThreshold()
+              && selected
+                  .with(ResultFilter.readable(caller, instances, CatalogPermissions::mayRead))
+                  .isBelowThresholdFor(health);
       return health == HealthFilter.PASSING && options.isInNaturalOrder()
-          ? passingAsConsul(instances, belowThreshold)
-          : new InstanceSet(instances, belowThreshold).admittedBy(health).instances();
+          ? passingAsConsul(instances, below)
+          : instances.stream().filter(one -> health.admits(one, below)).toList();
     }
 
     /// Without it, a missing permission would look to a proxy like a service without instances.

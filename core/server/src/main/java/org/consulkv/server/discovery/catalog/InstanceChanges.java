@@ -121,9 +121,7 @@ public record InstanceChanges(
   private List<Health> selected(View<Health> all, Snapshot meter) {
     List<Health> tagged = CatalogReads.tagged(meter, all.rows(), Health::service, selection.tags());
     List<Health> matching = selection.options().of(meter, tagged, Health::node);
-    return new InstanceSet(matching, isBelowThreshold(all))
-        .admittedBy(selection.health())
-        .instances();
+    return InstanceSet.of(all).with(matching).admittedBy(selection.health()).instances();
   }
 
   @Override
@@ -140,7 +138,7 @@ public record InstanceChanges(
         Stream.of(
             position.timeline(),
             position.permissions(),
-            isBelowThreshold(all),
+            isBelowThreshold(all) ? position.thresholdPercent() : 0,
             service().name(),
             selection.health(),
             selection.options().filter(),

@@ -15,14 +15,14 @@ final class InstanceMatcher {
 
   private InstanceMatcher() {}
 
-  static boolean wants(ServiceQuery target, Health instance, boolean belowThreshold) {
-    return isHealthy(target, instance, belowThreshold)
-        && hasAll(instance.node().meta(), target.nodeMeta())
+  /// Whether the instance meets all conditions apart from [#isHealthy].
+  static boolean selects(ServiceQuery target, Health instance) {
+    return hasAll(instance.node().meta(), target.nodeMeta())
         && hasAll(instance.service().meta(), target.serviceMeta())
         && isTagged(instance, target.tags());
   }
 
-  /// The comparisons that [#wants] may need, in units of the time to visit a row.
+  /// The comparisons that both tests may need, in units of the time to visit a row.
   static long cost(ServiceQuery target, Health instance) {
     long tags = size(target.tags()) * (1 + size(instance.service().tags()));
     long checks = size(target.ignoreCheckIds()) * instance.checks().size();
@@ -33,7 +33,7 @@ final class InstanceMatcher {
     return list == null ? 0 : list.size();
   }
 
-  private static boolean isHealthy(ServiceQuery target, Health instance, boolean belowThreshold) {
+  static boolean isHealthy(ServiceQuery target, Health instance, boolean belowThreshold) {
     List<String> ignored = target.ignoreCheckIds() == null ? List.of() : target.ignoreCheckIds();
     for (Check check : instance.checks()) {
       boolean fails = HealthFilter.of(target.onlyPassing()).excludes(check, belowThreshold);

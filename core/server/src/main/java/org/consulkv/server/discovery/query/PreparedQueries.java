@@ -180,7 +180,7 @@ public final class PreparedQueries {
 
   QueryResult execute(
       Snapshot snapshot, PreparedQuery query, ExecuteOptions options, Authorizer caller) {
-    List<Health> wanted = new ArrayList<>();
+    List<Health> selected = new ArrayList<>();
     String service = query.service().service();
     boolean connect = options.connect() || query.service().connect();
     Indexed<List<Health>> found =
@@ -189,15 +189,19 @@ public final class PreparedQueries {
             : CatalogQueries.health(snapshot, WatchSet.NONE, service);
     // Proxies reveal where their destination runs, so listing them needs service:read for it.
     boolean mayList = !connect || caller.allows(Resource.SERVICE, Access.READ, service);
-    boolean belowThreshold = InstanceSet.of(thresholds, service, found.value()).belowThreshold();
     for (Health instance : found.value()) {
       snapshot.visit(InstanceMatcher.cost(query.service(), instance));
       if (mayList
           && CatalogPermissions.mayRead(caller, instance)
-          && InstanceMatcher.wants(query.service(), instance, belowThreshold)) {
-        wanted.add(instance);
+          && InstanceMatcher.selects(query.service(), instance)) {
+        selected.add(instance);
       }
     }
+    InstanceSet usable =
+        InstanceSet.of(thresholds, service, found.value())
+            .with(selected)
+            .admittedBy((one, below) -> InstanceMatcher.isHealthy(query.service(), one, below));
+    List<Health> wanted = new ArrayList<>(usable.instances());
     shuffle(wanted);
     List<Health> nodes = sorted(snapshot, wanted, query, options);
     int limit = options.limit();
@@ -206,7 +210,7 @@ public final class PreparedQueries {
         limit > 0 && limit < nodes.size() ? List.copyOf(nodes.subList(0, limit)) : nodes,
         datacenter,
         0,
-        belowThreshold);
+        usable.belowThreshold());
   }
 
   /// Sorts by distance if a node is given. Instances at the same distance stay in random order.
