@@ -129,7 +129,7 @@ class AgentOnBehalfTest {
         "{'Name':'r','ServiceID':'parent','TTL':'1s','DeregisterCriticalServiceAfter':'1m'}";
 
     assertThat(put(app, "/v1/agent/service/deregister/parent", "")).startsWith("403");
-    assertThat(put(app, SERVICE, "{'ID':'parent','Name':'app'}")).startsWith("403");
+    assertThat(put(app, SERVICE, "{'ID':'parent','Name':'app'}")).startsWith("200");
     assertThat(put(app, CHECK, reaped)).startsWith("403");
 
     assertThat(get("/v1/agent/services")).contains("parent-sidecar-proxy");

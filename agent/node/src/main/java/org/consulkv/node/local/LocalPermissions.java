@@ -24,7 +24,6 @@ public record LocalPermissions(LocalState state) {
     all.add(toChangeService(service.id()));
     CatalogPermissions.proxiedBy(service).map(AgentPermissions::toWriteService).ifPresent(all::add);
     definition.checks().forEach(check -> all.add(toChangeCheck(check.id())));
-    all.add(toChangeSidecar(service.id()));
     definition
         .sidecar()
         .ifPresent(sidecar -> all.add(toRegister(sidecar.toDefinition(definition, 0))));

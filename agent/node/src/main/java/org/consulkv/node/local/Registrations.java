@@ -84,8 +84,8 @@ public final class Registrations {
                 files, id -> state.check(id).isPresent(), clock, timers, blockingExecutor);
   }
 
-  /// Registers a valid service and the sidecar that it defines. A sidecar that it no longer defines
-  /// is removed.
+  /// Registers a valid service and the sidecar that it defines. As in Consul, an earlier sidecar
+  /// stays until the service is deregistered.
   ///
   /// @param replacesChecks whether to remove the service's checks that are not defined here
   /// @throws ApiException if this agent does not allow such checks, or has no free port for the
@@ -100,9 +100,7 @@ public final class Registrations {
       budget.admit(Stream.concat(Stream.of(definition), sidecar.stream()).toList());
     }
     put(definition, origin, replacesChecks, false);
-    sidecar.ifPresentOrElse(
-        it -> put(it, origin, replacesChecks, true),
-        () -> deregisterSidecar(definition.service().id()));
+    sidecar.ifPresent(it -> put(it, origin, replacesChecks, true));
   }
 
   /// The port of a sidecar. An existing sidecar keeps its port, so that registering it again
@@ -297,12 +295,8 @@ public final class Registrations {
     }
     checks.get().forEach(this::stop);
     LOG.atDebug().addKeyValue("service", id).log("removed service");
-    deregisterSidecar(id);
-  }
-
-  private void deregisterSidecar(String serviceId) {
     state
-        .service(Sidecar.idFor(serviceId))
+        .service(Sidecar.idFor(id))
         .filter(LocalService::isSidecar)
         .ifPresent(sidecar -> deregisterService(sidecar.id()));
   }

@@ -15,7 +15,6 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.format.json.Json;
@@ -395,17 +394,9 @@ final class AclMethods {
         .open();
   }
 
-  /// An agent creates and replaces a method with the same request.
   private static CompletableFuture<JsonNode> setAuthMethod(Call call) {
     AuthMethod method = call.decode(call.fields("AuthMethod"), AclJson.AUTH_METHOD::read);
-    return call.gateway()
-        .read(call.envelope(), new AuthMethodOperations.Get(method.name()), QueryOptions.DEFAULT)
-        .thenCompose(stored ->
-            call.run(
-                stored.value().isEmpty()
-                    ? new AuthMethodOperations.Create(method)
-                    : new AuthMethodOperations.Update(method.name(), method),
-                AclJson.AUTH_METHOD::write));
+    return call.run(new AuthMethodOperations.Put(method), AclJson.AUTH_METHOD::write);
   }
 
   /// Tokens in the form of before Consul 1.4.

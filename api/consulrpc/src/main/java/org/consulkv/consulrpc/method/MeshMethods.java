@@ -87,13 +87,13 @@ final class MeshMethods {
     ObjectNode body = call.fields("Intention");
     JsonNode id = body.path("ID");
     if (call.text("Op").equals("create")) {
-      return call.run(new IntentionWrites.Create(IntentionBody.legacy(call.document(body))))
+      return call.run(new IntentionWrites.Create(IntentionBody.toCreate(call.document(body))))
           .thenApply(TextNode::valueOf);
     }
     Action<Void> write =
         switch (call.text("Op")) {
           case "update" ->
-              new IntentionWrites.Update(id.asText(), IntentionBody.legacy(call.document(body)));
+              new IntentionWrites.Update(id.asText(), IntentionBody.toUpdate(call.document(body)));
           case "upsert" ->
               new IntentionWrites.Put(
                   end(body, "Source"),

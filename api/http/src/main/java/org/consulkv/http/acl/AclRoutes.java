@@ -15,6 +15,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
@@ -124,10 +126,17 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
 
   /// Rewrites rules of Consul before 1.4.
   private static void translate(ApiRequest request) {
-    text(
-        request,
-        200,
-        request.decode(rules -> RuleParser.translateLegacy(new String(rules, UTF_8))));
+    text(request, 200, request.decode(AclRoutes::translated));
+  }
+
+  private static String translated(byte[] rules) {
+    try {
+      return RuleParser.translateLegacy(new String(rules, UTF_8));
+    } catch (ApiException e) {
+      throw e.kind() == ErrorKind.REFUSED
+          ? new ApiException(ErrorKind.BAD_REQUEST, "Bad request: " + e.getMessage(), e)
+          : e;
+    }
   }
 
   private static void translateToken(ApiRequest request) {

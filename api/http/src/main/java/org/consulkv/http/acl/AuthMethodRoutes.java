@@ -40,7 +40,7 @@ record AuthMethodRoutes(ReadHandler reading) {
     routes
         .at("/v1/acl/auth-method")
         .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod)
-        .describe("createAuthMethod", "Create an auth method", ApiType.AUTH_METHOD)
+        .describe("createAuthMethod", "Create or replace an auth method", ApiType.AUTH_METHOD)
         .documentsBody(ApiType.AUTH_METHOD);
     routes
         .at("/v1/acl/binding-rule")
@@ -92,8 +92,8 @@ record AuthMethodRoutes(ReadHandler reading) {
     AuthMethod method = body(request, AclJson.AUTH_METHOD, "AuthMethod decoding failed");
     request.respond(
         creates(request)
-            ? new AuthMethodOperations.Create(method)
-            : new AuthMethodOperations.Update(name(request), method),
+            ? new AuthMethodOperations.Put(method)
+            : AuthMethodOperations.Put.at(name(request), method),
         AclJson.AUTH_METHOD);
   }
 

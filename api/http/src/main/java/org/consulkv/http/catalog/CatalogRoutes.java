@@ -125,7 +125,7 @@ public final class CatalogRoutes {
                     "listMeshInstances",
                     "List the proxies and native instances of a service",
                     ApiType.CATALOG_INSTANCE.list())
-                .takes(Parameter.TAG, Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER)
+                .takes(Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER)
                 .with(Route.Trait.CACHED_AND_REFRESHED),
             routes
                 .at("/v1/catalog/gateway-services/{gateway}")

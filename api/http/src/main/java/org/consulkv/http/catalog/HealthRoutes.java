@@ -46,7 +46,6 @@ public final class HealthRoutes {
   };
   private static final Parameter[] INSTANCE_OPTIONS = {
     Parameter.PASSING,
-    Parameter.TAG,
     Parameter.NEAR,
     Parameter.NODE_META,
     Parameter.FILTER,
@@ -159,7 +158,7 @@ public final class HealthRoutes {
                     "List the instances of a service with their checks",
                     ApiType.INSTANCE.list())
                 .takes(INSTANCE_OPTIONS)
-                .takes(Parameter.CHANGES)
+                .takes(Parameter.TAG, Parameter.CHANGES)
                 .with(Route.Trait.VIEWED),
             routes
                 .at("/v1/health/connect/{service}")
@@ -177,6 +176,7 @@ public final class HealthRoutes {
                     "listIngressHealth",
                     "List the ingress gateways of a service with their checks",
                     ApiType.INSTANCE.list())
+                .takes(Parameter.TAG)
                 .takes(INSTANCE_OPTIONS)
                 .documentsPermission("service:read"))
         .forEach(route ->

@@ -140,13 +140,13 @@ public final class IntentionRoutes {
 
   private void create(ApiRequest request) {
     request.run(
-        new IntentionWrites.Create(request.decode(IntentionBody::legacy)),
+        new IntentionWrites.Create(request.decode(IntentionBody::toCreate)),
         id -> sendId(request, id));
   }
 
   private void update(ApiRequest request) {
     var update =
-        new IntentionWrites.Update(request.restText(), request.decode(IntentionBody::legacy));
+        new IntentionWrites.Update(request.restText(), request.decode(IntentionBody::toUpdate));
     request.run(update, _ -> sendId(request, update.id()));
   }
 

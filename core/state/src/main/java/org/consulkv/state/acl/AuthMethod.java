@@ -38,6 +38,19 @@ public record AuthMethod(
         modifyIndex);
   }
 
+  public AuthMethod ofType(String other) {
+    return new AuthMethod(
+        name,
+        other,
+        displayName,
+        description,
+        maxTokenTtl,
+        tokenLocality,
+        config,
+        createIndex,
+        modifyIndex);
+  }
+
   @Override
   public AuthMethod withIndexes(long created, long modified) {
     return new AuthMethod(

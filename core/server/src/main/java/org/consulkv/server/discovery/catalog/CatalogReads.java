@@ -147,7 +147,8 @@ public final class CatalogReads {
 
   /// The instances of a service that have all of the tags.
   ///
-  /// @param connect whether to return the instances that the service mesh uses to reach the service
+  /// @param connect whether to return the instances that the service mesh uses to reach the
+  ///   service; as in Consul, tags then have no effect
   public record Instances(
       String service,
       boolean connect,
@@ -155,6 +156,10 @@ public final class CatalogReads {
       ListOptions<Instance> options,
       WanAddresses addresses)
       implements CatalogRead<List<Instance>>, ViewRead<Health, List<Instance>> {
+    public Instances {
+      tags = connect ? List.of() : tags;
+    }
+
     @Override
     public Indexed<List<Instance>> evaluate(ReadContext context) {
       Snapshot snapshot = context.snapshot();

@@ -56,7 +56,7 @@ public record JsonScalar<V>(Kind kind) implements JsonType<V> {
           case UNSIGNED -> in.unsigned(name);
           case NUMBER -> in.number(name);
           case DURATION, NANOS -> Objects.requireNonNullElse(in.duration(name), Duration.ZERO);
-          case TIME -> JsonScalars.time(name, in.text(name));
+          case TIME -> in.has(name) ? JsonScalars.time(name, in.text(name)) : null;
           case BASE64 -> in.bytes(name);
           case DOCUMENT ->
               in.isRequest() ? JsonScalars.document(name, in.document(name)) : in.document(name);

@@ -56,12 +56,13 @@ final class JsonScalars {
     return Ascii.isLetterOrDigit(c) || "+/\r\n".indexOf(c) >= 0;
   }
 
-  /// A duration in Go's notation, or a number of nanoseconds; null for null and an empty string.
+  /// A duration in Go's notation, or a number of nanoseconds; null for null. An empty string is
+  /// refused: it is usually an unset variable, and would mean "never" for a lifetime.
   static @Nullable Duration duration(@Nullable Object value) throws JsonDecodeException {
     if (value instanceof Number number) {
       return Duration.ofNanos((long) number.doubleValue());
     }
-    if (value == null || value.toString().isEmpty()) {
+    if (value == null) {
       return null;
     }
     try {
@@ -71,10 +72,10 @@ final class JsonScalars {
     }
   }
 
-  /// A time in the format of RFC 3339; null for an empty string and Go's zero time.
+  /// A time in the format of RFC 3339; null for Go's zero time.
   static @Nullable Instant time(String name, String text) throws JsonDecodeException {
     try {
-      Instant time = text.isEmpty() ? ZERO_TIME : OffsetDateTime.parse(text).toInstant();
+      Instant time = OffsetDateTime.parse(text).toInstant();
       return time.equals(ZERO_TIME) ? null : time;
     } catch (DateTimeException e) {
       throw new JsonDecodeException(name + " is not a time like 2006-01-02T15:04:05Z: " + text);

@@ -25,7 +25,7 @@ public final class CaJson {
           .field(
               "ForceWithoutCrossSigning", "force", FieldOption.alias("force_without_cross_signing"))
           .indexes()
-          .lenient();
+          .accepts("State", "ClusterID");
 
   /// One root of an authority.
   public record Root(ServiceCa ca, String pem, PublicCertificate certificate) {

@@ -61,13 +61,15 @@ public record CaSettings(Fields fields) {
           CONCURRENT,
           CLUSTER_ID,
           ROTATION_PERIOD);
+  private static final Set<String> DURATIONS = Set.of(LEAF_TTL, INTERMEDIATE_TTL, ROOT_TTL);
   private static final int MAX_CERTIFICATE_CHARACTERS = 8192;
 
   public static final CaSettings DEFAULT =
       new CaSettings(
           Fields.NONE.with(INTERMEDIATE_TTL, new Text("8760h")).with(LEAF_TTL, new Text("72h")));
 
-  /// Names are compared without case and underscores. Empty and null values select the default.
+  /// Names are compared without case and underscores. Null selects the default, and so does an
+  /// empty string unless it stands for a lifetime.
   ///
   /// @throws ApiException if a field is unknown or invalid
   public static CaSettings parse(Fields given) {
@@ -83,7 +85,8 @@ public record CaSettings(Fields fields) {
                           + "; "
                           + Choices.hint(field.getKey(), NAMES)));
       require(seen.add(name), name + " is given more than once");
-      if (!(field.getValue() instanceof Absent) && !field.getValue().equals(new Text(""))) {
+      boolean isUnset = field.getValue().equals(new Text("")) && !DURATIONS.contains(name);
+      if (!(field.getValue() instanceof Absent) && !isUnset) {
         fields = fields.with(name, field.getValue());
       }
     }

@@ -59,9 +59,10 @@ public record ChainOverrides(String protocol, String meshGatewayMode, Duration c
     if (field(object, name) instanceof Numeric(double nanos)) {
       return Duration.ofNanos((long) nanos);
     }
-    String text = text(object, name);
     try {
-      return text.isEmpty() ? Duration.ZERO : GoDuration.parse(text);
+      return field(object, name) instanceof Absent
+          ? Duration.ZERO
+          : GoDuration.parse(text(object, name));
     } catch (IllegalArgumentException e) {
       throw undecodable(name, String.valueOf(e.getMessage()));
     }

@@ -25,7 +25,6 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 /// The rules of single entries, beyond the types of their fields. Rules that involve other entries
 /// are checked when the entry is applied.
 final class ConfigEntryValidator {
-  private static final Set<String> PROTOCOLS = Set.of("tcp", "http", "http2", "grpc");
   private static final Set<String> ACTIONS = Set.of("allow", "deny");
   private static final Set<String> BALANCERS =
       Set.of("", "random", "round_robin", "least_request", "ring_hash", "maglev");
@@ -48,8 +47,9 @@ final class ConfigEntryValidator {
       case SERVICE_ROUTER -> router(entry.objects("Routes"));
       case SERVICE_SPLITTER -> splitter(name, entry.objects("Splits"));
       case SERVICE_RESOLVER -> resolver(entry);
-      case ConfigEntry.INGRESS_GATEWAY -> ingress(entry.objects("Listeners"));
-      case ConfigEntry.TERMINATING_GATEWAY -> terminating(entry.objects("Services"));
+      case ConfigEntry.INGRESS_GATEWAY -> GatewayValidator.ingress(entry);
+      case ConfigEntry.TERMINATING_GATEWAY ->
+          GatewayValidator.terminating(entry.objects("Services"));
       case ConfigKinds.SERVICE_INTENTIONS -> intentions(name, entry.objects("Sources"));
       default -> {}
     }
@@ -183,45 +183,6 @@ final class ConfigEntryValidator {
     refuseUnless(
         !balancer.has("HashPolicies") || HASHING.contains(policy),
         "LoadBalancer.HashPolicies needs the policy ring_hash or maglev");
-  }
-
-  private static void ingress(List<Fields> listeners) {
-    Set<Double> ports = new HashSet<>();
-    for (Fields listener : listeners) {
-      String protocol = listener.text("Protocol");
-      int port = (int) listener.number("Port");
-      refuseUnless(
-          ports.add(listener.number("Port")), "port " + port + " declared on two listeners");
-      refuseUnless(
-          PROTOCOLS.contains(protocol),
-          String.format(
-              Locale.ROOT,
-              "protocol must be 'tcp', 'http', 'http2', or 'grpc'. '%s' is an unsupported protocol",
-              protocol));
-      List<Fields> services = listener.objects("Services");
-      refuseUnless(!services.isEmpty(), "No service declared for listener with port " + port);
-      boolean tcp = protocol.equals("tcp");
-      refuseUnless(!tcp || services.size() == 1, "a tcp listener has one service: port " + port);
-      for (Fields service : services) {
-        refuseUnless(
-            !service.text("Name").isEmpty(), "Service name cannot be blank: listener port " + port);
-        refuseUnless(
-            !tcp || (!service.text("Name").equals("*") && service.objects("Hosts").isEmpty()),
-            "a tcp listener takes neither hosts nor the service \"*\": port " + port);
-      }
-    }
-  }
-
-  private static void terminating(List<Fields> services) {
-    Set<String> names = new TreeSet<>(FoldedName.ORDER);
-    for (Fields service : services) {
-      String name = service.text("Name");
-      refuseUnless(!name.isEmpty(), "Service name cannot be blank.");
-      refuseUnless(names.add(name), "Service \"" + name + "\" was specified more than once");
-      refuseUnless(
-          service.has("CertFile") == service.has("KeyFile"),
-          "Service \"" + name + "\" needs both CertFile and KeyFile, or neither");
-    }
   }
 
   /// A name like `web-*` would look like a pattern and match nothing.

@@ -8,9 +8,11 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 /// One source of a `service-intentions` entry.
 ///
 /// @param fields the element of the entry's `Sources`
+/// @param entryMeta the `Meta` of the entry
 /// @param createIndex of the entry
 /// @param modifyIndex of the entry
-public record Intention(String destination, Fields fields, long createIndex, long modifyIndex) {
+public record Intention(
+    String destination, Fields fields, Fields entryMeta, long createIndex, long modifyIndex) {
   public static final String WILDCARD = "*";
 
   /// The only namespace.
@@ -29,6 +31,11 @@ public record Intention(String destination, Fields fields, long createIndex, lon
   /// Empty unless the intention was created with an id.
   public String id() {
     return fields.text(ID);
+  }
+
+  /// An intention with an id has metadata of its own. The others show that of their entry.
+  Fields meta() {
+    return id().isEmpty() ? entryMeta : fields.object(META);
   }
 
   /// Empty if the intention has permissions for HTTP requests instead.

@@ -29,33 +29,49 @@ public record IntentionBody(String id, String destination, Fields source) {
   public static IntentionBody exact(byte[] bytes) {
     try {
       IntentionBody body = read(bytes);
-      refuseUnless(!body.source.has(Intention.META), "Meta must not be specified");
       refuseUnless(body.id.isEmpty(), "ID must not be specified");
       return body;
     } catch (JsonDecodeException e) {
-      throw new ApiException(
-          ErrorKind.BAD_REQUEST, "Bad request: Request decode failed: " + e.getMessage(), e);
+      throw undecodable(e);
     }
   }
 
-  /// Reads the body of a write of an intention with an id.
-  public static IntentionBody legacy(byte[] bytes) {
+  /// Reads the body of a write that creates an intention with an id.
+  public static IntentionBody toCreate(byte[] bytes) {
     try {
-      IntentionBody body = read(bytes);
-      refuseUnless(!body.source.text("Name").isEmpty(), "SourceName must be set");
-      refuseUnless(!body.destination.isEmpty(), "DestinationName must be set");
-      // "default/web" would be stored as a name that no certificate has.
-      refuseUnless(
-          !body.source.text("Name").contains("/") && !body.destination.contains("/"),
-          "SourceName and DestinationName must not contain '/'");
-      refuseUnless(
-          !body.source.has("Permissions"),
-          "Permissions must not be set when using the legacy APIs");
-      return body;
+      return legacy(bytes);
     } catch (JsonDecodeException e) {
       throw new ApiException(
           ErrorKind.REFUSED, "Failed to decode request body: " + e.getMessage(), e);
     }
+  }
+
+  /// Reads the body of a write that replaces an intention with an id. Consul gives its errors
+  /// another status than those of [#toCreate].
+  public static IntentionBody toUpdate(byte[] bytes) {
+    try {
+      return legacy(bytes);
+    } catch (JsonDecodeException e) {
+      throw undecodable(e);
+    }
+  }
+
+  private static ApiException undecodable(JsonDecodeException cause) {
+    return new ApiException(
+        ErrorKind.BAD_REQUEST, "Bad request: Request decode failed: " + cause.getMessage(), cause);
+  }
+
+  private static IntentionBody legacy(byte[] bytes) throws JsonDecodeException {
+    IntentionBody body = read(bytes);
+    refuseUnless(!body.source.text("Name").isEmpty(), "SourceName must be set");
+    refuseUnless(!body.destination.isEmpty(), "DestinationName must be set");
+    // "default/web" would be stored as a name that no certificate has.
+    refuseUnless(
+        !body.source.text("Name").contains("/") && !body.destination.contains("/"),
+        "SourceName and DestinationName must not contain '/'");
+    refuseUnless(
+        !body.source.has("Permissions"), "Permissions must not be set when using the legacy APIs");
+    return body;
   }
 
   private static IntentionBody read(byte[] bytes) throws JsonDecodeException {

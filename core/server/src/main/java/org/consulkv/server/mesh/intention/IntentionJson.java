@@ -52,7 +52,7 @@ public final class IntentionJson {
   }
 
   private static Map<String, String> meta(Intention intention) {
-    Fields stored = intention.fields().object(Intention.META);
+    Fields stored = intention.meta();
     Map<String, String> meta = new LinkedHashMap<>();
     stored.fields().keySet().forEach(key -> meta.put(key, stored.text(key)));
     return meta;

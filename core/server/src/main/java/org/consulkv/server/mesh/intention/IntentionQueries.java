@@ -10,6 +10,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.radix.WatchSet;
 
 /// Queries on intentions. Lists have the highest precedence first. Names are compared by their
@@ -91,8 +92,9 @@ public final class IntentionQueries {
   }
 
   private static Stream<Intention> sources(ConfigEntry entry) {
+    Fields meta = entry.data().object("Meta");
     return entry.data().objects("Sources").stream()
         .map(source ->
-            new Intention(entry.name(), source, entry.createIndex(), entry.modifyIndex()));
+            new Intention(entry.name(), source, meta, entry.createIndex(), entry.modifyIndex()));
   }
 }

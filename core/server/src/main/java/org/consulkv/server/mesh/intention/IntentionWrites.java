@@ -71,11 +71,12 @@ public final class IntentionWrites {
       implements ToDestination<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
-      Fields after = body.source().with("Name", new Text(source));
+      Fields after = withLegacyOf(Fields.NONE, body.source()).with("Name", new Text(source));
       return change(
           context,
           destination,
           (state, sources) -> {
+            requireUnchangedMeta(state);
             if (after.has("Permissions")) {
               ConfigEntries.requireHttp(state, destination);
             }
@@ -86,6 +87,18 @@ public final class IntentionWrites {
               sources.set(index, after);
             }
           });
+    }
+
+    /// The metadata belongs to the entry. A client may only send back what it has read.
+    private void requireUnchangedMeta(Snapshot state) {
+      Fields given = body.source().object(Intention.META);
+      refuseUnless(
+          given.fields().isEmpty()
+              || ConfigQueries.get(state, WatchSet.NONE, SERVICE_INTENTIONS, destination)
+                  .value()
+                  .filter(entry -> entry.data().object("Meta").equals(given))
+                  .isPresent(),
+          "Meta must not be specified");
     }
   }
 
@@ -102,7 +115,7 @@ public final class IntentionWrites {
 
   /// Creates an intention with a new id. Fails if there is one for the same two services.
   ///
-  /// @param body from [IntentionBody#legacy]
+  /// @param body from [IntentionBody#toCreate]
   public record Create(IntentionBody body) implements ToDestination<String> {
     @Override
     public String destination() {
@@ -147,7 +160,7 @@ public final class IntentionWrites {
 
   /// Replaces the intention with an id.
   ///
-  /// @param body from [IntentionBody#legacy]
+  /// @param body from [IntentionBody#toUpdate]
   public record Update(String id, IntentionBody body) implements ById {
     @Override
     public CompletableFuture<Void> run(Context context) {

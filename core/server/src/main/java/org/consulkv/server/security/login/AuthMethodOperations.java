@@ -3,6 +3,9 @@ package org.consulkv.server.security.login;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.security.acl.AclJson;
@@ -10,6 +13,7 @@ import org.consulkv.server.security.acl.AclRead;
 import org.consulkv.server.security.acl.AclWrite;
 import org.consulkv.server.security.acl.EntryValidator;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
@@ -21,24 +25,51 @@ import org.consulkv.state.radix.WatchSet;
 public final class AuthMethodOperations {
   private AuthMethodOperations() {}
 
-  public record Create(AuthMethod method) implements AclWrite<AuthMethod> {
-    @Override
-    public CompletableFuture<AuthMethod> run(Context context) {
-      return store(context, method, true);
-    }
-  }
-
-  public record Update(String name, AuthMethod method) implements AclWrite<AuthMethod> {
-    @Override
-    public void validate() {
+  /// Creates an auth method, or replaces the one with its name. Set-up jobs, such as that of
+  /// consul-k8s, repeat this request at every run.
+  ///
+  /// @param method without a type, it keeps that of the stored method
+  public record Put(AuthMethod method) implements AclWrite<AuthMethod> {
+    /// @throws ApiException if the method has another name than the path of its request
+    public static Put at(String name, AuthMethod method) {
       if (!method.name().isEmpty() && !method.name().equals(name)) {
         throw AclWrite.badRequest("AuthMethod Name in URL and payload do not match");
       }
+      return new Put(method.named(name));
     }
 
     @Override
     public CompletableFuture<AuthMethod> run(Context context) {
-      return store(context, method.named(name), false);
+      Optional<AuthMethod> stored = stored(context.snapshot());
+      if (stored.isPresent()) {
+        return replace(context, stored.get());
+      }
+      return store(context, method, true)
+          .exceptionallyComposeAsync(
+              failure ->
+                  // A concurrent request may have created it first.
+                  stored(context.store().snapshot())
+                      .filter(_ -> isRefusal(failure))
+                      .map(first -> replace(context, first))
+                      .orElseGet(() -> CompletableFuture.failedFuture(failure)),
+              Thread::startVirtualThread);
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+      return AsyncErrors.cause(failure) instanceof ApiException error
+          && error.kind() == ErrorKind.REFUSED;
+    }
+
+    private Optional<AuthMethod> stored(Snapshot state) {
+      return AclQueries.authMethod(state, WatchSet.NONE, method.name()).value();
+    }
+
+    /// The selectors and names of binding rules are valid only for one type.
+    private CompletableFuture<AuthMethod> replace(Context context, AuthMethod stored) {
+      if (!method.type().isEmpty() && !method.type().equals(stored.type())) {
+        throw ApiException.refused("the Type field of an Auth Method is immutable");
+      }
+      return store(context, method.ofType(stored.type()), false);
     }
   }
 
@@ -75,8 +106,15 @@ public final class AuthMethodOperations {
     }
   }
 
-  /// @param rule whose id is ignored
+  /// @param rule without an id
   public record CreateRule(BindingRule rule) implements AclWrite<BindingRule> {
+    @Override
+    public void validate() {
+      if (!rule.id().equals(AclJson.NO_ID)) {
+        throw AclWrite.badRequest("BindingRule ID in URL and payload do not match");
+      }
+    }
+
     @Override
     public CompletableFuture<BindingRule> run(Context context) {
       return store(context, rule.withId(AclWrite.newId(context)), true);

@@ -88,11 +88,11 @@ record AclClient(Server server) {
   }
 
   CompletableFuture<AuthMethod> createAuthMethod(AuthMethod method) {
-    return run(new AuthMethodOperations.Create(method));
+    return run(new AuthMethodOperations.Put(method));
   }
 
   CompletableFuture<AuthMethod> updateAuthMethod(AuthMethod method) {
-    return run(new AuthMethodOperations.Update(method.name(), method));
+    return run(AuthMethodOperations.Put.at(method.name(), method));
   }
 
   CompletableFuture<Void> deleteAuthMethod(String name) {
