@@ -160,10 +160,10 @@ class ConsulParityTest {
         """
         {'Kind':'ingress-gateway','Name':'in','TLS':{%s},
          'Listeners':[{'Port':80,'Protocol':'%s','Services':[%s]}]}
-        """;
+        """
+            .formatted(tls == null ? "" : tls, protocol, services);
 
-    assertThat(put("config", entry.formatted(tls == null ? "" : tls, protocol, services)))
-        .contains(expected);
+    assertThat(put("config", entry)).contains(expected);
   }
 
   @Test

@@ -1,19 +1,21 @@
 package org.consulkv.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.consulkv.app.ThresholdLookups.dns;
+import static org.consulkv.app.ThresholdLookups.events;
+import static org.consulkv.app.ThresholdLookups.http;
+import static org.consulkv.app.ThresholdLookups.next;
+import static org.consulkv.app.ThresholdLookups.nextEvent;
+import static org.consulkv.app.ThresholdLookups.stream;
+import static org.consulkv.app.ThresholdLookups.summary;
+import static org.consulkv.app.ThresholdLookups.until;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import org.consulkv.cli.client.Response;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -26,13 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.Section;
-import org.xbill.DNS.SimpleResolver;
-import org.xbill.DNS.Type;
 
 /// `health_thresholds` in every kind of lookup, on a server and through a client agent. The node
 /// `nI` has the address `10.0.0.I`, and the tag `tI` on its instances.
@@ -40,8 +35,6 @@ import org.xbill.DNS.Type;
 @Timeout(60)
 @ProcessTier
 class HealthThresholdTest {
-  private static final String HEADER = "X-Consul-Below-Threshold";
-  private static final String BELOW = "below";
   private static final String ALONE = "server = true bootstrap_expect = 1\n";
   private static final String THRESHOLDS =
       """
@@ -97,69 +90,6 @@ class HealthThresholdTest {
          'Check':{'Name':'_service_maintenance:%1$s','ServiceID':'%1$s','Status':'critical'}}
         """
             .formatted(service, node));
-  }
-
-  /// The digits of the addresses or keys in a text, such as `1 3`, and then the verdict.
-  private static String summary(String text, boolean below) {
-    List<String> found =
-        new ArrayList<>(
-            Pattern.compile("(?:10\\.0\\.0\\.|/k)(\\d)")
-                .matcher(text)
-                .results()
-                .map(it -> it.group(1))
-                .distinct()
-                .sorted()
-                .toList());
-    if (below) {
-      found.add(BELOW);
-    }
-    return String.join(" ", found);
-  }
-
-  private static String http(TestAgent agent, String path) {
-    try (Response response = agent.client().get("/v1/" + path).send()) {
-      return summary(response.text(), response.header(HEADER).equals("true"));
-    }
-  }
-
-  private static String dns(TestAgent agent, String name) {
-    var resolver =
-        new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), agent.dnsPort));
-    try {
-      Message response =
-          resolver.send(
-              Message.newQuery(
-                  Record.newRecord(Name.fromString(name + ".consul."), Type.A, DClass.IN)));
-      return summary(
-          response.getSection(Section.ANSWER).toString(),
-          response.getOPT().getOptions().toString().contains("below its health threshold"));
-    } catch (IOException e) {
-      throw new AssertionError("no DNS response for " + name, e);
-    }
-  }
-
-  /// Starts a blocking query for the next change.
-  private static CompletableFuture<String> next(TestAgent agent, String path) {
-    try (Response now = agent.client().get("/v1/" + path).send()) {
-      String blocking = path + "&index=" + now.header("X-Consul-Index");
-      return CompletableFuture.supplyAsync(() -> http(agent, blocking), Thread::startVirtualThread);
-    }
-  }
-
-  private static BufferedReader events(Response stream) {
-    return new BufferedReader(new InputStreamReader(stream.body(), UTF_8));
-  }
-
-  private static Response stream(TestAgent agent, String path) {
-    return agent.client().get("/v1/" + path).header("Accept", "application/x-ndjson").send();
-  }
-
-  private static String nextEvent(BufferedReader events) throws IOException {
-    String event = events.readLine();
-    while (event.contains("\"heartbeat\"")) {
-      event = events.readLine();
-    }
-    return event;
   }
 
   @ParameterizedTest
@@ -262,14 +192,6 @@ class HealthThresholdTest {
       register(service, "passing", "critical");
       assertThat(until(events, "\"Last\":true")).isEqualTo("2 3 4");
     }
-  }
-
-  private static String until(BufferedReader events, String end) throws IOException {
-    var text = new StringBuilder();
-    while (text.indexOf(end) < 0) {
-      text.append(nextEvent(events));
-    }
-    return summary(text.toString(), false);
   }
 
   private void query(String service, String failover) {
