@@ -114,11 +114,13 @@ class SidecarTest {
   }
 
   @Test
-  void isRemovedWhenItsServiceNoLongerDefinesIt() {
+  void staysWhenItsServiceIsRegisteredWithoutIt() {
     agent.service(WEB);
     agent.service("{\"Name\": \"web\", \"ID\": \"web1\", \"Port\": 80}");
 
-    assertThat(agent.state.services()).extracting(LocalService::id).containsExactly("web1");
+    assertThat(agent.state.services())
+        .extracting(LocalService::id)
+        .containsExactly("web1", "web1-sidecar-proxy");
   }
 
   @Test

@@ -17,6 +17,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.security.acl.AclJson;
+import org.consulkv.server.security.acl.AclWrite;
 import org.consulkv.server.security.login.AuthMethodOperations;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AuthMethod;
@@ -112,9 +113,17 @@ record AuthMethodRoutes(ReadHandler reading) {
   private static void writeRule(ApiRequest request) {
     request.respond(
         creates(request)
-            ? new AuthMethodOperations.CreateRule(ruleBody(request))
+            ? new AuthMethodOperations.CreateRule(withoutId(ruleBody(request)))
             : new AuthMethodOperations.UpdateRule(id(request), ruleBody(request)),
         AclJson.BINDING_RULE);
+  }
+
+  /// A client that sends an id means an update, and would get a second rule.
+  private static BindingRule withoutId(BindingRule rule) {
+    if (!rule.id().equals(AclJson.NO_ID)) {
+      throw AclWrite.badRequest("BindingRule ID in URL and payload do not match");
+    }
+    return rule;
   }
 
   private static BindingRule ruleBody(ApiRequest request) {

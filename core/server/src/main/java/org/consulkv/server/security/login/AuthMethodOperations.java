@@ -106,15 +106,8 @@ public final class AuthMethodOperations {
     }
   }
 
-  /// @param rule without an id
+  /// @param rule whose id is ignored
   public record CreateRule(BindingRule rule) implements AclWrite<BindingRule> {
-    @Override
-    public void validate() {
-      if (!rule.id().equals(AclJson.NO_ID)) {
-        throw AclWrite.badRequest("BindingRule ID in URL and payload do not match");
-      }
-    }
-
     @Override
     public CompletableFuture<BindingRule> run(Context context) {
       return store(context, rule.withId(AclWrite.newId(context)), true);
