@@ -142,6 +142,7 @@ public final class Server implements AutoCloseable {
     loadSampling.startAfter(CallerLoad.INTERVAL);
     this.clock = clock;
     var probes = new ProbePermissions(context.pool());
+    var limiter = new TokenLimiter(reads::uncheckedSnapshot, clock);
     var engine =
         new Engine(
             store,
@@ -154,7 +155,8 @@ public final class Server implements AutoCloseable {
             clock,
             randomSource,
             blockingQueries,
-            timers);
+            timers,
+            limiter);
 
     var coordinates = new CoordinateBatcher(writes.automatic(), timers);
     var transactions =
@@ -177,7 +179,7 @@ public final class Server implements AutoCloseable {
             context.primaryDatacenter(),
             tokens,
             context.requestLimit(),
-            new CallerMeter(load, new TokenLimiter(reads::uncheckedSnapshot, clock)),
+            new CallerMeter(load, limiter),
             engine);
     var queries =
         new PreparedQueries(

@@ -141,7 +141,7 @@ public final class LocalState implements CheckListener {
       if (old == null
           || !old.service().equals(service.service())
           || !old.token().equals(service.token())) {
-        unsynced.add(new OfService(service.id()));
+        unsynced.addChanged(new OfService(service.id()), old == null);
       }
       if (replacesChecks) {
         removed.addAll(idsOf(service.id()));
@@ -207,7 +207,7 @@ public final class LocalState implements CheckListener {
     }
     updateCriticalSince(check);
     if (old == null || !old.check().equals(check.check()) || !old.token().equals(check.token())) {
-      unsynced.add(new OfCheck(check.id()));
+      unsynced.addChanged(new OfCheck(check.id()), old == null);
     }
   }
 
@@ -403,6 +403,18 @@ public final class LocalState implements CheckListener {
     return new SyncPlan(node, services, checks, unsynced, tokens);
   }
 
+  /// Records that a step is about to be sent.
+  ///
+  /// @return false if it must be left out, because one of its items no longer needs a change. That
+  ///   has requested another round
+  public synchronized boolean beginSending(SyncStep step) {
+    if (step.covers().keySet().stream().anyMatch(item -> unsynced.version(item) == null)) {
+      return false;
+    }
+    step.covers().keySet().forEach(unsynced::markSent);
+    return true;
+  }
+
   /// Marks the items of a step as synced, after the catalog was changed.
   public synchronized void markSynced(SyncStep step) {
     unsynced.markSynced(step);
@@ -420,6 +432,8 @@ public final class LocalState implements CheckListener {
     CatalogView catalog = isOurs ? found : new CatalogView(Optional.empty(), List.of(), List.of());
     Set<String> takenTags;
     synchronized (this) {
+      catalog.services().forEach(service -> unsynced.markSent(new OfService(service.id())));
+      catalog.checks().forEach(check -> unsynced.markSent(new OfCheck(check.id())));
       takenTags = new CatalogDiff(node, services, checks, unsynced, deferrals).with(catalog);
     }
     changes.services(takenTags);

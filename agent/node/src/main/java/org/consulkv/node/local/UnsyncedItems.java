@@ -2,10 +2,12 @@ package org.consulkv.node.local;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +21,36 @@ final class UnsyncedItems {
   private final Map<CatalogItem, String> owners = new HashMap<>();
   private long version;
 
+  /// The new items that the catalog cannot have, because no step has been sent for them. Their
+  /// removal is not written. It would use the agent's token, so a caller could evade the rate limit
+  /// of its own by registering and deregistering.
+  private final Set<CatalogItem> unsent = new HashSet<>();
+
+  /// Adds an item that was changed locally.
+  ///
+  /// @param isNew whether it did not exist before
+  void addChanged(CatalogItem item, boolean isNew) {
+    if (isNew && !versions.containsKey(item)) {
+      unsent.add(item);
+    }
+    add(item);
+  }
+
+  /// Records that the catalog may have an item.
+  void markSent(CatalogItem item) {
+    unsent.remove(item);
+  }
+
   /// Adds an item that was removed locally.
   ///
   /// @param owner the name of the service that it belonged to; empty for the node
   void addRemoved(CatalogItem item, String owner) {
-    add(item);
-    owners.put(item, owner);
+    if (unsent.contains(item)) {
+      remove(item);
+    } else {
+      add(item);
+      owners.put(item, owner);
+    }
   }
 
   /// The owner of a removed item; empty for the node, and for an item that only the catalog had.
@@ -38,6 +64,7 @@ final class UnsyncedItems {
   }
 
   void remove(CatalogItem item) {
+    unsent.remove(item);
     owners.remove(item);
     versions.remove(item);
   }
@@ -51,6 +78,7 @@ final class UnsyncedItems {
     step.covers()
         .forEach((item, synced) -> {
           if (versions.remove(item, synced)) {
+            unsent.remove(item);
             owners.remove(item);
           }
         });

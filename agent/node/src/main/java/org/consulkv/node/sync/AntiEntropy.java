@@ -1,8 +1,10 @@
 package org.consulkv.node.sync;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
@@ -47,6 +49,12 @@ public final class AntiEntropy implements AutoCloseable {
   private final Subscription subscription;
   private @Nullable Scheduled timer;
   private boolean closed;
+
+  /// The tokens that have exceeded a rate limit. Rounds leave out their changes until the pause has
+  /// ended.
+  private final Set<String> pausedTokens = new HashSet<>();
+
+  private boolean pauseEnded;
 
   /// Completed at the end of the running round, and of the one after it.
   private CompletableFuture<Void> thisRound = new CompletableFuture<>();
@@ -155,13 +163,39 @@ public final class AntiEntropy implements AutoCloseable {
   }
 
   private CompletableFuture<Void> syncChanges() {
+    synchronized (this) { // not within a round, whose steps depend on earlier ones
+      if (pauseEnded) {
+        pausedTokens.clear();
+        pauseEnded = false;
+      }
+    }
     return perform(state.firstSteps())
         .thenCompose(_ -> perform(state.steps()))
         .thenCompose(_ -> perform(state.steps())); // checks that waited for their services
   }
 
   private CompletableFuture<Void> perform(List<SyncStep> steps) {
-    return SyncRound.perform(state, catalog, steps, MAX_CONCURRENT_CHANGES);
+    List<SyncStep> due;
+    synchronized (this) {
+      due = steps.stream().filter(step -> !pausedTokens.contains(step.token())).toList();
+    }
+    return SyncRound.perform(state, catalog, due, MAX_CONCURRENT_CHANGES, this::pause);
+  }
+
+  private synchronized void pause(String token) {
+    if (pausedTokens.isEmpty()) {
+      var _ =
+          timers.after(
+              intervals.untilRetry(true, clusterSize.getAsInt(), randomSource), this::endPause);
+    }
+    pausedTokens.add(token);
+  }
+
+  private void endPause() {
+    synchronized (this) {
+      pauseEnded = true;
+    }
+    localStateChanged();
   }
 
   /// @param nextFull time until the next full sync; empty to keep the scheduled one

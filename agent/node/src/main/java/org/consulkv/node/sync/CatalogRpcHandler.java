@@ -35,6 +35,8 @@ import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.AliasTarget;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.SyncReads;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -59,8 +61,8 @@ public final class CatalogRpcHandler {
 
   private static final int MAX_COORDINATE_BYTES = 2_048;
 
-  private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult("", false));
-  private static final Bytes STALE = CHANGE.encodeResponse(new ChangeResult("", true));
+  private static final Bytes CHANGED = CHANGE.encodeResponse(new ChangeResult("", false, false));
+  private static final Bytes STALE = CHANGE.encodeResponse(new ChangeResult("", true, false));
 
   private final Gateway gateway;
   private final ServerCatalogClient cluster;
@@ -174,16 +176,19 @@ public final class CatalogRpcHandler {
     };
   }
 
-  /// Returns a missing permission or a stale fence as the answer, because the caller handles them
-  /// differently from other failures.
+  /// Returns a missing permission, a rate limit or a stale fence as the answer, because the caller
+  /// handles them differently from other failures.
   private static CompletableFuture<Bytes> denied(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof StaleFenceException) {
       return CompletableFuture.completedFuture(STALE);
     }
-    return PermissionDeniedException.isDenial(cause)
+    boolean limited =
+        cause instanceof ApiException error && error.kind() == ErrorKind.TOO_MANY_REQUESTS;
+    return limited || PermissionDeniedException.isDenial(cause)
         ? CompletableFuture.completedFuture(
-            CHANGE.encodeResponse(new ChangeResult(String.valueOf(cause.getMessage()), false)))
+            CHANGE.encodeResponse(
+                new ChangeResult(String.valueOf(cause.getMessage()), false, limited)))
         : CompletableFuture.failedFuture(cause);
   }
 

@@ -130,7 +130,8 @@ public final class RemoteCatalogClient implements CatalogClient {
         router.nanos());
   }
 
-  /// @throws ApiException if the response says that the token does not permit the change
+  /// @throws ApiException if the response says that the token does not permit the change, or
+  ///   exceeds a rate limit
   /// @throws StaleFenceException if it says that the fence is not current
   static void requireAllowed(Bytes response) {
     CatalogCalls.ChangeResult result = CatalogCalls.CHANGE.decodeResponse(response);
@@ -139,7 +140,8 @@ public final class RemoteCatalogClient implements CatalogClient {
     }
     String denial = result.denial();
     if (!denial.isEmpty()) {
-      throw new ApiException(ErrorKind.FORBIDDEN, denial);
+      throw new ApiException(
+          result.limited() ? ErrorKind.TOO_MANY_REQUESTS : ErrorKind.FORBIDDEN, denial);
     }
   }
 }

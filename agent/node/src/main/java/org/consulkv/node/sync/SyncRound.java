@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consulkv.node.local.CatalogItem;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.SyncPlan.SyncStep;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /// Executes the steps of one round with limited concurrency. A step that its token does not permit
-/// is only retried by the next full sync, because its result is unlikely to change earlier.
+/// is only retried by the next full sync, because its result is unlikely to change earlier. A token
+/// that exceeds a rate limit pauses, and the steps of other tokens continue.
 ///
 /// Threading: guarded by its own lock.
 final class SyncRound {
@@ -25,20 +27,29 @@ final class SyncRound {
   private final LocalState state;
   private final CatalogClient catalog;
   private final Queue<SyncStep> waiting;
+  private final Consumer<String> limited;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private int inFlight;
   private @Nullable Throwable failure;
 
-  private SyncRound(LocalState state, CatalogClient catalog, List<SyncStep> steps) {
+  private SyncRound(
+      LocalState state, CatalogClient catalog, List<SyncStep> steps, Consumer<String> limited) {
+    this.limited = limited;
     this.state = state;
     this.catalog = catalog;
     waiting = new ArrayDeque<>(steps);
   }
 
   /// Completes when all steps were tried, with the first failure if there was one.
+  ///
+  /// @param limited receives the tokens whose steps were left out, and must be tried later
   static CompletableFuture<Void> perform(
-      LocalState state, CatalogClient catalog, List<SyncStep> steps, int maxConcurrent) {
-    SyncRound round = new SyncRound(state, catalog, steps);
+      LocalState state,
+      CatalogClient catalog,
+      List<SyncStep> steps,
+      int maxConcurrent,
+      Consumer<String> limited) {
+    SyncRound round = new SyncRound(state, catalog, steps, limited);
     for (int i = 0; i < maxConcurrent; i++) {
       round.runSteps();
     }
@@ -69,6 +80,9 @@ final class SyncRound {
 
   private synchronized @Nullable SyncStep nextStep() {
     SyncStep step = waiting.poll();
+    while (step != null && !state.beginSending(step)) {
+      step = waiting.poll();
+    }
     if (step != null) {
       inFlight++;
     }
@@ -88,9 +102,15 @@ final class SyncRound {
     } else {
       warning(step, error).log("sync failed");
     }
+    boolean isLimited = error != null && isKind(error, ErrorKind.TOO_MANY_REQUESTS);
+    if (isLimited) {
+      limited.accept(step.token());
+    }
     synchronized (this) {
       inFlight--;
-      if (error != null && !denied) {
+      if (isLimited) {
+        waiting.removeIf(other -> other.token().equals(step.token()));
+      } else if (error != null && !denied) {
         failure = failure == null ? error : failure;
         if (!isKind(error, ErrorKind.REFUSED) && !isKind(error, ErrorKind.BAD_REQUEST)) {
           waiting.clear(); // the others would fail, too, each after its own timeout

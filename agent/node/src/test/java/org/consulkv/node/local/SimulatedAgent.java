@@ -21,6 +21,7 @@ import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.sync.AntiEntropy;
+import org.consulkv.node.sync.CatalogClient;
 import org.consulkv.node.sync.LeaderCatalogClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
@@ -106,11 +107,15 @@ public final class SimulatedAgent {
 
   /// @param rounds runs the rounds of anti-entropy
   public SimulatedAgent started(Executor rounds) {
+    return started(rounds, new LeaderCatalogClient(server));
+  }
+
+  public SimulatedAgent started(Executor rounds, CatalogClient catalog) {
     log.lead(true);
     antiEntropy =
         AntiEntropy.start(
             state,
-            new LeaderCatalogClient(server),
+            catalog,
             time,
             new SeededRandomSource(2),
             rounds,

@@ -13,9 +13,16 @@ import org.consulkv.checks.CheckStatus;
 import org.consulkv.node.local.SimulatedAgent;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
+import org.consulkv.server.discovery.catalog.CatalogView;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.coordinate.NodeCoordinate;
 import org.junit.jupiter.api.Test;
 
 class AntiEntropyTest {
@@ -52,6 +59,62 @@ class AntiEntropyTest {
 
     assertThat(synced).isCompleted();
     assertThat(slow.catalogIds()).isEmpty();
+  }
+
+  @Test
+  void pausesALimitedTokenAndWritesOnlyItsLatestState() {
+    var limited = new SimulatedAgent();
+    var catalog = new LimitedCatalog(new LeaderCatalogClient(limited.server));
+    limited.started(Runnable::run, catalog);
+    catalog.refuses = true;
+    limited.service("{\"Name\":\"web\"}");
+    int before = catalog.changes;
+
+    for (int i = 0; i < 10; i++) {
+      limited.service("{\"Name\":\"brief\"}");
+      limited.registrations.deregisterService("brief");
+    }
+    catalog.refuses = false;
+    limited.time.advance(SyncIntervals.DEFAULT.leaderRetry().multipliedBy(2));
+
+    assertThat(limited.catalogIds()).containsExactly("web");
+    assertThat(catalog.changes - before).as("no removal of what was never written").isEqualTo(1);
+  }
+
+  private static final class LimitedCatalog implements CatalogClient {
+    private final CatalogClient catalog;
+    private boolean refuses;
+    private int changes;
+
+    LimitedCatalog(CatalogClient catalog) {
+      this.catalog = catalog;
+    }
+
+    @Override
+    public CompletableFuture<Void> change(CatalogCommand command, String token) {
+      changes++;
+      return refuses
+          ? CompletableFuture.failedFuture(new ApiException(ErrorKind.TOO_MANY_REQUESTS, "limited"))
+          : catalog.change(command, token);
+    }
+
+    @Override
+    public CompletableFuture<CatalogView> view(String node) {
+      return catalog.view(node);
+    }
+
+    @Override
+    public CompletableFuture<Long> awaitEntryChange(String node, long index) {
+      return catalog.awaitEntryChange(node, index);
+    }
+
+    @Override
+    public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
+      return catalog.awaitProxyDefaults(index);
+    }
+
+    @Override
+    public void updateCoordinate(NodeCoordinate coordinate, String token) {}
   }
 
   @Test

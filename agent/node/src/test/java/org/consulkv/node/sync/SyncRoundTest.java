@@ -7,19 +7,25 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.local.CatalogItem;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.server.discovery.catalog.CatalogView;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -49,6 +55,12 @@ class SyncRoundTest {
           AgentTokens.DISABLED);
 
   @BeforeEach
+  void findAServiceToRemove() {
+    var web = Service.of("n1", "web", "web", 80);
+    var _ = state.compare(new CatalogView(Optional.of(state.node()), List.of(web), List.of()));
+  }
+
+  @BeforeEach
   void listen() {
     logger.setLevel(Level.DEBUG);
     logged.start();
@@ -73,8 +85,29 @@ class SyncRoundTest {
     assertLogged("sync failed", "[service=\"web\", error=\"no\"]");
   }
 
+  @Test
+  void continuesWithOtherTokensWhenOneIsLimited() {
+    var refusal = new ApiException(ErrorKind.TOO_MANY_REQUESTS, "rate limit exceeded");
+    List<SyncStep> steps =
+        Stream.of("a", "a", "b")
+            .map(token -> new SyncStep(STEP.command(), STEP.covers(), token))
+            .toList();
+    List<String> limited = new ArrayList<>();
+
+    CompletableFuture<Void> round =
+        SyncRound.perform(
+            state,
+            new FixedAnswerClient(CompletableFuture.failedFuture(refusal)),
+            steps,
+            1,
+            limited::add);
+
+    assertThat(limited).containsExactly("a", "b");
+    assertThat(round).succeedsWithin(Duration.ZERO);
+  }
+
   private void sync(CompletableFuture<Void> answer) {
-    var _ = SyncRound.perform(state, new FixedAnswerClient(answer), List.of(STEP), 1);
+    var _ = SyncRound.perform(state, new FixedAnswerClient(answer), List.of(STEP), 1, _ -> {});
   }
 
   private void assertLogged(String message, String details) {

@@ -33,8 +33,8 @@ public final class LimitSet extends ClientCommand {
         "Limits the rate of a token's requests",
         """
         Give the accessor ID that "consul operator top" prints. Each server of the
-        datacenter answers further requests of the token with status 429. Renewals of
-        sessions, registrations with agents, results of checks and the commands for
+        datacenter answers further requests of the token with status 429. Sessions,
+        keys and checks stay alive, but their changes may be delayed. The commands for
         limits always pass. The limit lasts until you delete it or the token. You need
         operator:write. The first limit ends the way back to release 1.0.0.
         """,

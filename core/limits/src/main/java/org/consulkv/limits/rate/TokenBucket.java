@@ -32,6 +32,12 @@ public final class TokenBucket {
     return tokens >= 0 ? 0 : (long) Math.ceil(-tokens / perNano);
   }
 
+  /// Returns how long the caller of [#takeNanos] would have to wait.
+  public long waitNanos(long nowNanos) {
+    double missing = 1 - tokens - (nowNanos - sinceNanos) * perNano;
+    return isUnlimited() || missing <= 0 ? 0 : (long) Math.ceil(missing / perNano);
+  }
+
   /// Takes a token if there is one.
   public boolean tryTake(long nowNanos) {
     if (isUnlimited()) {

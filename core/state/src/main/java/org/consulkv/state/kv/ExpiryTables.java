@@ -1,5 +1,6 @@
 package org.consulkv.state.kv;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Index;
@@ -41,6 +42,11 @@ public final class ExpiryTables {
   /// The logged clock; empty before the first reading.
   public static Optional<LoggedClock> clock(StateView view) {
     return view.first(SINGLETON, Bytes.EMPTY, WatchSet.NONE);
+  }
+
+  /// The TTL of a key; zero if it has none.
+  public static Duration ttl(StateView view, Key key) {
+    return Duration.ofNanos(view.first(ID, key, WatchSet.NONE).map(Deadline::ttlNanos).orElse(0L));
   }
 
   static long elapsedNanos(StateView view) {

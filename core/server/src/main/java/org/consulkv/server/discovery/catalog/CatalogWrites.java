@@ -39,8 +39,7 @@ public final class CatalogWrites {
       }
     }
 
-    /// An agent ends its round at a refusal, and writes nothing until its retry. That would delay
-    /// the results of all its checks, also those of other tokens.
+    /// Other requests of the token must not delay the results of its checks.
     @Override
     public boolean isEssential(Context context) {
       return automatic;

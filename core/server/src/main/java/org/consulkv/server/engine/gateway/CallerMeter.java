@@ -4,6 +4,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.load.TokenLimiter;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
 
@@ -19,6 +20,8 @@ public record CallerMeter(CallerLoad load, TokenLimiter limiter) {
       envelope.counters = count(context.caller().id(), !operation.isQuery());
       if (!operation.isEssential(context)) {
         limiter.admit(context.caller());
+      } else if (operation instanceof Action<?> action && action.isOneWrite()) {
+        limiter.admitEssentialWrite(context.caller());
       }
     }
   }

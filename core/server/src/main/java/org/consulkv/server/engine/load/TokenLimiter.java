@@ -1,5 +1,6 @@
 package org.consulkv.server.engine.load;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -13,12 +14,26 @@ import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclTables;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.acl.TokenLimit;
+import org.consulkv.state.kv.Key;
+import org.jspecify.annotations.Nullable;
 
 /// Enforces the [TokenLimit]s of the state on one server. A token can use the requests of one
 /// second at once.
 ///
+/// [Essential][org.consulkv.server.engine.operation.Operation#isEssential] operations use none of
+/// that rate, because other requests of the token would starve them. They are free as long as they
+/// write nothing. Their log entries count against a reserve, which fills at the same rate. So no
+/// token writes more than twice its rate, apart from [the renewals that its keys
+/// need][#admitRenewal].
+///
 /// Threading: thread-safe. Only the requests of a limited token take a lock, that of its bucket.
 public final class TokenLimiter {
+  /// The reserve holds the rate of so many seconds: the checks of a token often change together.
+  private static final int RESERVE_SECONDS = 10;
+
+  private static final int FREE_RENEWALS_PER_TTL = 4;
+  private static final long MAX_RENEWAL_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
+
   private final Supplier<Snapshot> state;
   private final Clock clock;
   private volatile Buckets buckets = new Buckets("", Map.of());
@@ -26,9 +41,59 @@ public final class TokenLimiter {
   /// @param version that of the table of limits
   private record Buckets(Object version, Map<AclId, Bucket> byToken) {}
 
-  private record Bucket(int rate, TokenBucket requests) {
-    synchronized boolean tryTake(Clock clock) {
+  /// Threading: guarded by its own lock.
+  private final class Bucket {
+    private final TokenLimit limit;
+    private final TokenBucket requests;
+    private final TokenBucket reserve;
+
+    /// When the next renewal of each key is free.
+    private final Map<Key, Long> renewalsDueNanos = new HashMap<>();
+
+    private int sizeAfterCleaning;
+
+    Bucket(TokenLimit limit) {
+      this.limit = limit;
+      int rate = limit.rate();
+      int capacity = Math.clamp((long) rate * RESERVE_SECONDS, 0, Integer.MAX_VALUE);
+      requests = new TokenBucket(rate, rate, clock.nanos());
+      reserve = new TokenBucket(rate, capacity, clock.nanos());
+    }
+
+    synchronized boolean tryRequest() {
       return requests.tryTake(clock.nanos());
+    }
+
+    /// Returns how long the write has to wait.
+    synchronized long takeReserve(long maxWaitNanos) {
+      long now = clock.nanos();
+      if (reserve.waitNanos(now) > maxWaitNanos) {
+        throw refusal();
+      }
+      return reserve.takeNanos(now);
+    }
+
+    synchronized boolean tryFreeRenewal(Key key, Duration ttl) {
+      long now = clock.nanos();
+      if (renewalsDueNanos.size() > 2 * sizeAfterCleaning) {
+        renewalsDueNanos.values().removeIf(due -> due - now <= 0);
+        sizeAfterCleaning = renewalsDueNanos.size();
+      }
+      if (ttl.isZero() || renewalsDueNanos.getOrDefault(key, now) - now > 0) {
+        return false;
+      }
+      renewalsDueNanos.put(key, now + ttl.toNanos() / FREE_RENEWALS_PER_TTL);
+      return true;
+    }
+
+    ApiException refusal() {
+      return new ApiException(
+          ErrorKind.TOO_MANY_REQUESTS,
+          "rate limit exceeded: an operator has limited the token "
+              + limit.accessor()
+              + " to "
+              + limit.rate()
+              + " requests per second");
     }
   }
 
@@ -41,21 +106,48 @@ public final class TokenLimiter {
   ///
   /// @throws ApiException if the request exceeds the limit
   public void admit(Caller caller) {
+    Bucket bucket = bucketOf(caller);
+    if (bucket != null && !bucket.tryRequest()) {
+      throw bucket.refusal();
+    }
+  }
+
+  /// As [#admit], for a part of a request that can be left out.
+  public boolean tryAdmit(Caller caller) {
+    Bucket bucket = bucketOf(caller);
+    return bucket == null || bucket.tryRequest();
+  }
+
+  /// Counts a log entry of an essential operation against the reserve of its token.
+  ///
+  /// @throws ApiException if the reserve is used up
+  public void admitEssentialWrite(Caller caller) {
+    Bucket bucket = bucketOf(caller);
+    if (bucket != null) {
+      long _ = bucket.takeReserve(0);
+    }
+  }
+
+  /// Counts the renewal of a key, which is a log entry. A few in each TTL are free, so that no key
+  /// expires because of a limit. Further ones use the reserve.
+  ///
+  /// @param ttl that of the stored key; zero if it has none
+  /// @return how long the renewal has to wait for the reserve
+  /// @throws ApiException if it would have to wait too long
+  public Duration admitRenewal(Caller caller, Key key, Duration ttl) {
+    Bucket bucket = bucketOf(caller);
+    return bucket == null || bucket.tryFreeRenewal(key, ttl)
+        ? Duration.ZERO
+        : Duration.ofNanos(bucket.takeReserve(MAX_RENEWAL_WAIT_NANOS));
+  }
+
+  private @Nullable Bucket bucketOf(Caller caller) {
     Token token = caller.token().token().orElse(null);
     if (token == null) {
-      return;
+      return null;
     }
     Buckets known = buckets;
-    Bucket bucket = (isCurrent(known) ? known : update()).byToken.get(token.accessor());
-    if (bucket != null && !bucket.tryTake(clock)) {
-      throw new ApiException(
-          ErrorKind.TOO_MANY_REQUESTS,
-          "rate limit exceeded: an operator has limited the token "
-              + token.accessor()
-              + " to "
-              + bucket.rate
-              + " requests per second");
-    }
+    return (isCurrent(known) ? known : update()).byToken.get(token.accessor());
   }
 
   @SuppressWarnings("ReferenceEquality") // a version is an object that is replaced by changes
@@ -70,12 +162,9 @@ public final class TokenLimiter {
       Map<AclId, Bucket> next = new HashMap<>();
       for (TokenLimit limit : now.rows(AclTables.TOKEN_LIMITS).toList()) {
         Bucket old = buckets.byToken.get(limit.accessor());
-        int rate = limit.rate();
         next.put(
             limit.accessor(),
-            old != null && old.rate == rate
-                ? old
-                : new Bucket(rate, new TokenBucket(rate, rate, clock.nanos())));
+            old != null && old.limit.rate() == limit.rate() ? old : new Bucket(limit));
       }
       buckets = new Buckets(now.version(AclTables.TOKEN_LIMITS), next);
     }

@@ -11,6 +11,12 @@ public non-sealed interface Action<R extends @Nullable Object> extends Operation
     return false;
   }
 
+  /// Whether the gateway counts an [essential][#isEssential] action as one log entry of its token.
+  /// Return false only if it writes nothing, or passes its entries to [Context#limiter] itself.
+  default boolean isOneWrite() {
+    return !isQuery();
+  }
+
   /// Whether the gateway first waits until the state has all acknowledged writes. Return true if
   /// the permission, the datacenter or the result depends on stored data that no command checks
   /// again: a new leader may not have applied that data yet.

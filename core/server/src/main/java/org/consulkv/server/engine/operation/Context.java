@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.Timeline;
@@ -87,6 +89,15 @@ public final class Context {
 
   public AclSettings aclSettings() {
     return engine.aclSettings;
+  }
+
+  /// For an action that [counts its writes itself][Action#isOneWrite].
+  public TokenLimiter limiter() {
+    return engine.limiter;
+  }
+
+  public Timers timers() {
+    return engine.timers();
   }
 
   public Clock clock() {

@@ -6,6 +6,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.BlockingQuery;
+import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -31,6 +32,7 @@ public final class Engine {
   final Supplier<String> cluster;
   final Clock clock;
   final RandomSource random;
+  final TokenLimiter limiter;
   private final BlockingQueries blocking;
   private final Timers timers;
 
@@ -46,7 +48,9 @@ public final class Engine {
       Clock clock,
       RandomSource random,
       BlockingQueries blocking,
-      Timers timers) {
+      Timers timers,
+      TokenLimiter limiter) {
+    this.limiter = limiter;
     this.blocking = blocking;
     this.timers = timers;
     this.store = store;

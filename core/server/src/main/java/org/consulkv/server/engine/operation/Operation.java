@@ -33,7 +33,8 @@ public sealed interface Operation permits Read, Action {
   boolean isQuery();
 
   /// Whether the operation passes the rate limit of its token: heartbeats, whose refusal would end
-  /// sessions or fail checks, and what an operator needs to remove a limit.
+  /// sessions or fail checks, and what an operator needs to remove a limit. What it writes to the
+  /// log is still limited: see [Action#isOneWrite].
   default boolean isEssential(Context context) {
     return false;
   }

@@ -7,13 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
+import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -24,6 +27,7 @@ import org.consulkv.state.kv.BindingTables.BoundKey;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
+import org.jspecify.annotations.Nullable;
 
 /// The deadlines of the TTL checks of keys during one leadership. A check gets its full TTL when it
 /// is first seen. Only results that change something are logged.
@@ -47,6 +51,9 @@ final class HeartbeatTimers {
     private boolean used;
     private CompletableFuture<?> lastReport = DONE;
 
+    /// The result of `lastReport` while that is in progress; null for an expiry.
+    private @Nullable CheckResult proposed;
+
     Deadline(long dueNanos) {
       this.dueNanos = dueNanos;
     }
@@ -65,17 +72,42 @@ final class HeartbeatTimers {
     this.observer = observer;
   }
 
-  /// Restarts the TTL, and completes when the state has this result.
-  synchronized CompletableFuture<?> heartbeat(
-      BoundKey bound, OwnCheck own, String status, String output) {
+  /// Restarts the TTL, and completes when the state has this result. That is free of the token's
+  /// rate limit only if it changes nothing. Beyond the limit, a new output is left out, and a new
+  /// status is refused.
+  ///
+  /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
+  synchronized CompletableFuture<?> heartbeat(BoundKey bound, CheckResult result, Context context) {
+    OwnCheck own = Objects.requireNonNull(bound.binding().own());
     Deadline deadline = deadline(bound, own);
+    Optional<String> output = outputIfStatusIs(result.status(), bound, deadline);
+    if (output.isEmpty()) {
+      context.limiter().admitEssentialWrite(context.caller());
+    }
     deadline.dueNanos = clock.nanos() + own.ttl().toNanos();
-    var result = new CheckResult(bound.ownId(), status, output);
-    if (!deadline.isSettled() || !KeyCheckOperations.isStored(state.get(), bound, result)) {
+    if (output.isEmpty()
+        || (!output.get().equals(result.output())
+            && context.limiter().tryAdmit(context.caller()))) {
+      deadline.proposed = result;
       deadline.lastReport =
           writes.propose(new ExtendedKvCommand.Report(own.node(), List.of(result)));
     }
     return deadline.lastReport;
+  }
+
+  /// Returns the output that the check has after all earlier reports, if it then has this status.
+  private Optional<String> outputIfStatusIs(String status, BoundKey bound, Deadline deadline) {
+    if (!deadline.isSettled()) {
+      return Optional.ofNullable(deadline.proposed)
+          .filter(last ->
+              !deadline.lastReport.isCompletedExceptionally() && last.status().equals(status))
+          .map(CheckResult::output);
+    }
+    deadline.proposed = null;
+    Snapshot now = state.get();
+    return KeyCheckOperations.hasReported(now, bound.key(), status)
+        ? Optional.of(KeyCheckOperations.storedOutput(now, bound.key()))
+        : Optional.empty();
   }
 
   /// Makes those of these keys' checks critical whose TTL has passed.
@@ -103,7 +135,11 @@ final class HeartbeatTimers {
         keys.stream().map(key -> new CheckResult(key.ownId(), Check.CRITICAL, EXPIRED)).toList();
     CompletableFuture<Outcome> report =
         writes.proposeAsLeader(new ExtendedKvCommand.Report(node, results));
-    keys.forEach(key -> Objects.requireNonNull(deadlines.get(key.ownId())).lastReport = report);
+    for (BoundKey key : keys) {
+      Deadline deadline = Objects.requireNonNull(deadlines.get(key.ownId()));
+      deadline.proposed = null;
+      deadline.lastReport = report;
+    }
     return report.thenRun(
         () -> keys.forEach(_ -> observer.started(ServerObserver.Operation.EXPIRE_KEY_CHECK).run()));
   }

@@ -23,6 +23,7 @@ import org.consulkv.server.discovery.removal.RemovalBrake;
 import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.settings.ServerObserver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
@@ -34,6 +35,7 @@ import org.consulkv.state.health.KeyHealthReader;
 import org.consulkv.state.kv.Binding.OwnCheck;
 import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.BindingTables.BoundKey;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.TreeScan;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
@@ -117,10 +119,10 @@ public final class KeyCheckMaintenance {
 
   /// As [HeartbeatTimers#heartbeat]. Between two leaders no deadline is kept, because the next one
   /// grants a full TTL.
-  CompletableFuture<?> heartbeat(BoundKey bound, OwnCheck own, String status, String output) {
+  CompletableFuture<?> heartbeat(BoundKey bound, CheckResult result, Context context) {
     return Objects.requireNonNullElseGet(term, Term::new)
         .heartbeats
-        .heartbeat(bound, own, status, output);
+        .heartbeat(bound, result, context);
   }
 
   /// Starts the TTLs of new checks and ends those that have passed, without waiting for a round. It

@@ -2,7 +2,6 @@ package org.consulkv.server.keyvalue.keycheck;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -134,6 +133,11 @@ public final class KeyCheckOperations {
     }
 
     @Override
+    public boolean isOneWrite() {
+      return false;
+    }
+
+    @Override
     public void validate() {
       for (CheckResult result : results) {
         if (!result.status().isEmpty()) {
@@ -164,6 +168,7 @@ public final class KeyCheckOperations {
       if (changes.isEmpty()) {
         return CompletableFuture.completedFuture(null);
       }
+      context.limiter().admitEssentialWrite(context.caller());
       return context
           .proposer()
           .automatic()
@@ -189,6 +194,11 @@ public final class KeyCheckOperations {
     @Override
     public boolean isEssential(Context context) {
       return true;
+    }
+
+    @Override
+    public boolean isOneWrite() {
+      return false;
     }
 
     @Override
@@ -219,7 +229,7 @@ public final class KeyCheckOperations {
                   new ApiException(
                       ErrorKind.NOT_FOUND, "The key does not exist or has no TTL check"));
       return keyChecks
-          .heartbeat(bound, Objects.requireNonNull(bound.binding().own()), status, note)
+          .heartbeat(bound, new CheckResult(bound.ownId(), status, note), context)
           .thenAccept(_ -> {});
     }
   }
@@ -236,14 +246,17 @@ public final class KeyCheckOperations {
   }
 
   /// Whether the key's own check has reported this result last.
-  static boolean isStored(Snapshot state, BoundKey bound, CheckResult result) {
+  private static boolean isStored(Snapshot state, BoundKey bound, CheckResult result) {
     Key key = bound.key();
     return hasReported(state, key, result.statusFor(bound))
-        && state
-            .first(BindingTables.OUTPUT_ID, key, WatchSet.NONE)
-            .map(BindingTables.OwnOutput::output)
-            .orElse("")
-            .equals(result.output());
+        && storedOutput(state, key).equals(result.output());
+  }
+
+  static String storedOutput(Snapshot state, Key key) {
+    return state
+        .first(BindingTables.OUTPUT_ID, key, WatchSet.NONE)
+        .map(BindingTables.OwnOutput::output)
+        .orElse("");
   }
 
   static boolean hasReported(Snapshot state, Key key, String status) {

@@ -18,6 +18,7 @@ import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.history.HistoryOutcome;
 import org.consulkv.state.history.HistoryPoint;
 import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -161,8 +162,21 @@ public final class KvWrites {
     }
 
     @Override
+    public boolean isOneWrite() {
+      return false;
+    }
+
+    @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return done(context, new ExtendedKvCommand.Renew(key, ttl));
+      var renew = new ExtendedKvCommand.Renew(key, ttl);
+      Duration stored = ExpiryTables.ttl(context.snapshot(), key);
+      Duration wait = context.limiter().admitRenewal(context.caller(), key, stored);
+      if (wait.isZero()) {
+        return done(context, renew);
+      }
+      var due = new CompletableFuture<Boolean>();
+      var _ = context.timers().after(wait, () -> due.complete(true));
+      return due.thenCompose(_ -> done(context, renew));
     }
   }
 

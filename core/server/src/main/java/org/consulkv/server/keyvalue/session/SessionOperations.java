@@ -76,6 +76,11 @@ public final class SessionOperations {
     }
 
     @Override
+    public boolean isOneWrite() {
+      return false; // the TTL is in the memory of the leader
+    }
+
+    @Override
     public Permission permission(Context context) {
       return toWrite(context, id);
     }

@@ -9,6 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.cluster.operator.LoadOperations;
@@ -19,10 +22,13 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.acl.AclCommand;
@@ -34,10 +40,22 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.BindingTables;
+import org.consulkv.state.kv.ExtendedKvCommand;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.consulkv.state.kv.Key;
+import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.radix.WatchSet;
 import org.junit.jupiter.api.Test;
 
 class TokenLimiterTest {
+  private static final Key KEY = Key.of("app/a");
+  private static final Duration TTL = Duration.ofMinutes(1);
+
+  /// The reserve of a token that is limited to one request per second.
+  private static final int RESERVE = 10;
+
   private final TestServer node = new TestServer();
   private final TokenLimiter limiter = new TokenLimiter(node.store::snapshot, node.time);
   private final Caller greedy = caller(1);
@@ -95,7 +113,7 @@ class TokenLimiterTest {
   }
 
   @Test
-  void neverRefusesTheSyncOfAnAgentBecauseThatWouldDelayItsOtherTokens() {
+  void admitsTheSyncOfAnAgentWhenOtherRequestsHaveUsedTheRate() {
     var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
     var register =
         new Register(web, false, Optional.of(Service.of("web", "s", "s", 80)), List.of());
@@ -107,6 +125,113 @@ class TokenLimiterTest {
     assertThat(read(new SyncReads.MayWrite())).isCompleted();
     assertThat(change(new Deregister("web", "s", ""), true)).isCompleted();
     assertThat(change(register, true)).isCompleted();
+  }
+
+  @Test
+  void limitsTheSyncOfAnAgentToTheReserve() {
+    var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
+    limit(greedy, 1);
+
+    long entries =
+        entriesOf(i -> {
+          var service = Optional.of(Service.of("web", "s", "s", 1 + i));
+          var _ = change(new Register(web, false, service, List.of()), true);
+        });
+
+    assertThat(entries).isEqualTo(RESERVE);
+  }
+
+  @Test
+  void leavesOutTheNotesOfHeartbeatsBeyondTheLimit() {
+    putKey(TTL);
+    limit(greedy, 1);
+
+    long entries = entriesOf(i -> assertThat(heartbeat("passing", "note " + i)).isCompleted());
+
+    assertThat(entries).as("the first status, and one note").isEqualTo(2);
+  }
+
+  @Test
+  void limitsHeartbeatsThatChangeTheStatus() {
+    putKey(TTL);
+    limit(greedy, 1);
+
+    assertThat(entriesOf(i -> heartbeat(i % 2 == 0 ? "warning" : "passing", "").isDone()))
+        .isEqualTo(RESERVE);
+    assertThat(heartbeat("passing", "")).as("the stored status").isCompleted();
+    assertThat(heartbeat("warning", "").exceptionNow()).hasMessageContaining("rate limit exceeded");
+  }
+
+  @Test
+  void limitsTheResultsOfProbes() {
+    putKey(Duration.ZERO);
+    limit(greedy, 1);
+    String id =
+        node.store.snapshot().first(BindingTables.ID, KEY, WatchSet.NONE).orElseThrow().ownId();
+
+    long entries =
+        entriesOf(i -> {
+          var result = new CheckResult(id, "passing", "output " + i);
+          var _ = run(new KeyCheckOperations.Report("n", List.of(result)));
+        });
+
+    assertThat(entries).isEqualTo(RESERVE);
+  }
+
+  @Test
+  void limitsRenewalsButNotThoseThatAKeyNeeds() {
+    putKey(TTL);
+    limit(greedy, 1);
+    var missing = new KvWrites.Renew(Key.of("missing"), TTL);
+
+    assertThat(entriesOf(_ -> run(missing).isDone())).isEqualTo(RESERVE);
+    assertThat(run(new KvWrites.Renew(KEY, Duration.ZERO))).isCompletedWithValue(true);
+    assertThat(run(new KvWrites.Renew(KEY, Duration.ZERO))).isCompletedExceptionally();
+  }
+
+  @Test
+  void delaysARenewalThatExceedsTheReserve() {
+    putKey(TTL);
+    limit(greedy, 1);
+    var renew = new KvWrites.Renew(KEY, Duration.ZERO);
+    for (int i = 0; i <= RESERVE; i++) {
+      assertThat(run(renew)).isCompleted();
+    }
+
+    CompletableFuture<Boolean> delayed = run(renew);
+    assertThat(delayed).isNotDone();
+    node.time.advance(Duration.ofMillis(1001));
+    assertThat(delayed).isCompletedWithValue(true);
+  }
+
+  /// The number of log entries that 100 requests write.
+  private long entriesOf(IntConsumer request) {
+    long before = node.store.snapshot().index();
+    IntStream.range(0, 100).forEach(request);
+    return node.store.snapshot().index() - before;
+  }
+
+  /// Stores a key with a TTL and a check.
+  ///
+  /// @param checkTtl zero for a check that an agent probes
+  private void putKey(Duration checkTtl) {
+    var entry = new Node("", "n", "10.0.0.1", "dc1", null, null, 0, 0);
+    node.server.writes().propose(new Register(entry, false, Optional.empty(), List.of())).join();
+    String type = checkTtl.isZero() ? "tcp" : "ttl";
+    var own = new Binding.OwnCheck("n", type, "", Bytes.utf8("{}"), checkTtl, "critical");
+    var set = new KvCommand.Set(KEY, Bytes.EMPTY, 0);
+    var binding = new Binding(List.of(), own, Duration.ZERO);
+    node.server.writes().propose(new ExtendedKvCommand.Write(set, TTL, binding)).join();
+  }
+
+  private CompletableFuture<Void> heartbeat(String status, String note) {
+    return run(
+        new KeyCheckOperations.Heartbeat(
+            node.server.capabilities().keyChecks(), KEY, status, note));
+  }
+
+  private <R> CompletableFuture<R> run(Action<R> action) {
+    return node.server.gateway().execute(Envelope.of(greedy, Runnable::run), action);
   }
 
   private CompletableFuture<Void> change(CatalogCommand command, boolean automatic) {
