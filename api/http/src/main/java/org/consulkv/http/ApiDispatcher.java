@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.kv.KeyValidation;
 import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.RequestHandlers;
 import org.consulkv.http.listener.Response;
@@ -89,7 +90,9 @@ public final class ApiDispatcher implements RequestHandlers {
     }
     String method = head.method().name();
     if (!path.isClean()) {
-      return redirect(method, path.cleaned(), target);
+      return target.length() > HttpLimits.SMALL_REQUEST_BYTES
+          ? answer(tooLongToRedirect())
+          : redirect(method, path.cleaned(), target);
     }
     Route route = routes.find(path.text());
     if (route == null) {
@@ -98,6 +101,8 @@ public final class ApiDispatcher implements RequestHandlers {
           : outside(method, path.text(), head.headers());
     }
     var request = new ApiRequest(api, route, method, path, target, head.headers(), null);
+    // Now, because a long head has its turn. Errors are reported when the request is handled.
+    var _ = request.parseQuery();
     return new RouteHandler(request, !request.isWrite() || writers.contains(client), audit);
   }
 
@@ -135,6 +140,9 @@ public final class ApiDispatcher implements RequestHandlers {
   }
 
   private static RequestHandler redirect(String method, RequestPath to, String target) {
+    if (target.length() > HttpLimits.SMALL_REQUEST_BYTES) {
+      return answer(tooLongToRedirect());
+    }
     int question = target.indexOf('?');
     String location = to.encoded() + (question < 0 ? "" : target.substring(question));
     Response reply = Response.of(301).outsideRoutes().header(Headers.LOCATION, location);
@@ -143,6 +151,15 @@ public final class ApiDispatcher implements RequestHandlers {
       reply.header(Response.CONTENT_TYPE, "text/html; charset=utf-8").body(link.getBytes(UTF_8));
     }
     return answer(reply);
+  }
+
+  /// A redirect needs no token, and repeats the target twice, with escapes.
+  private static Response tooLongToRedirect() {
+    String reason =
+        "414 URI Too Long: a target of more than "
+            + HttpLimits.SMALL_REQUEST_BYTES
+            + " bytes is not redirected";
+    return Response.text(414, reason).outsideRoutes();
   }
 
   private static String escape(String text) {

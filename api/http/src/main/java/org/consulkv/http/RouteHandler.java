@@ -62,8 +62,7 @@ final class RouteHandler implements RequestHandler {
   @Override
   public CompletableFuture<Void> admitLarge() {
     if (largeAdmitted == null) {
-      var _ =
-          request.parseQuery(); // for the token; errors are reported when the request is handled
+      var _ = request.parseQuery(); // for the token
       largeAdmitted = RequestBudget.admitLarge(request, request.guard());
     }
     return largeAdmitted;

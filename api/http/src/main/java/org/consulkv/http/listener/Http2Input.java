@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes frames to Netty's codec one by one, and applies the rules that [RequestDecoder] applies
 /// to HTTP/1: connections take turns, reading pauses while the client takes no replies, and an
-/// incomplete head counts in the memory budget and has a timeout. Frames of all types count, so no
-/// flood of them delays other connections.
+/// incomplete head counts in the memory budget and has a timeout. A long head is decoded in the
+/// turns of [LongHeads]. Frames of all types count, so no flood of them delays other connections.
 ///
 /// Threading: the channel's event loop.
 final class Http2Input extends ChannelDuplexHandler {
@@ -29,6 +29,12 @@ final class Http2Input extends ChannelDuplexHandler {
   private final TimeSlice slice;
   private ByteBuf pending = Unpooled.EMPTY_BUFFER;
   private boolean prefacePassed;
+  private boolean waitsForTurn;
+  private boolean hasTurn;
+
+  /// A short header block can stand for a long head, by repeating entries of the header table. That
+  /// shows only after decoding, so the next head of the connection waits in its place.
+  private boolean lastHeadWasLong;
 
   /// Bytes of an incomplete header block that the codec holds.
   private int blockBytes;
@@ -87,7 +93,9 @@ final class Http2Input extends ChannelDuplexHandler {
   }
 
   private void passFrames(ChannelHandlerContext context) {
-    for (int length = nextLength(); length > 0 && mayPass(); length = nextLength()) {
+    for (int length = nextLength();
+        length > 0 && mayPass() && takesTurn(length);
+        length = nextLength()) {
       slice.count();
       ByteBuf frame = pending.readRetainedSlice(length);
       blockBytes = prefacePassed && leavesBlockOpen(frame) ? blockBytes + length : 0;
@@ -117,6 +125,36 @@ final class Http2Input extends ChannelDuplexHandler {
       slice.yieldToOthers();
     }
     return !slice.isYielding();
+  }
+
+  /// Returns false if the next frame is part of a long head, and has to wait.
+  private boolean takesTurn(int length) {
+    byte type = pending.getByte(pending.readerIndex() + TYPE_OFFSET);
+    boolean isLong =
+        prefacePassed
+            && (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION)
+            && (lastHeadWasLong || blockBytes + length > HttpLimits.SHORT_HEAD_BYTES);
+    if (isLong && !hasTurn && !waitsForTurn) {
+      waitsForTurn = true;
+      LongHeads.await(channel, this::resumeInTurn);
+    }
+    hasTurn &= !isLong;
+    return !waitsForTurn;
+  }
+
+  private void resumeInTurn() {
+    waitsForTurn = false;
+    hasTurn = true;
+    try {
+      resume();
+    } finally {
+      hasTurn = false;
+    }
+  }
+
+  /// @param bytes the size of a request's head after decompression
+  void headDecoded(int bytes) {
+    lastHeadWasLong = bytes > HttpLimits.SHORT_HEAD_BYTES;
   }
 
   /// The length of the next frame; 0 while it is incomplete.

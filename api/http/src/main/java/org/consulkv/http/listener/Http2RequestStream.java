@@ -113,6 +113,7 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
     readTimeout.start();
     writeTimeout.start();
     int headBytes = Http2Messages.size(block);
+    connection.input().headDecoded(headBytes);
     MemoryBudget.Transfer memory = null;
     if (headBytes > MemoryBudget.SMALL_BYTES) {
       memory = beginTransfer();

@@ -44,6 +44,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
 
   private final HttpListener listener;
   private final Channel channel;
+  private final Http2Input input;
   private final Http2FrameCodec codec;
   private final UnsentOutput unsent;
   private final ChannelTimeout idleTimeout;
@@ -53,6 +54,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
   private Http2ServerConnection(HttpListener listener, Channel channel, int maxHeaderBytes) {
     this.listener = listener;
     this.channel = channel;
+    input = new Http2Input(listener, channel);
     codec = new CodecBuilder(maxHeaderBytes).build();
     unsent = new UnsentOutput(channel);
     idleTimeout =
@@ -88,7 +90,7 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
     channel
         .pipeline()
         .addLast(
-            new Http2Input(listener, channel),
+            connection.input,
             connection.codec,
             new DeferredFlush(),
             new Http2MultiplexHandler(initializer),
@@ -140,6 +142,10 @@ final class Http2ServerConnection extends ChannelInboundHandlerAdapter {
             });
       }
     }
+  }
+
+  Http2Input input() {
+    return input;
   }
 
   HttpListener listener() {

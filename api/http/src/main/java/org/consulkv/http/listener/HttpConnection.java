@@ -226,7 +226,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   /// Continues after other connections of this event loop have proceeded.
-  private void resume() {
+  void resume() {
     slice.begin();
     if (!channel.isActive()) {
       return;
@@ -247,7 +247,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   /// Whether further requests may be decoded now.
   boolean takesRequests() {
-    return ending || (!slice.isYielding() && queue.hasRoom());
+    return !decoder.waitsForTurn() && (ending || (!slice.isYielding() && queue.hasRoom()));
   }
 
   ChannelControl control() {

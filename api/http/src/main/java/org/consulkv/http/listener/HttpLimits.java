@@ -46,6 +46,9 @@ public final class HttpLimits {
   /// Largest request of a caller that is not known to have any permission.
   public static final int SMALL_REQUEST_BYTES = 64 * 1024;
 
+  /// Heads up to this size are decoded at once; longer ones wait in [LongHeads].
+  static final int SHORT_HEAD_BYTES = 8 * 1024;
+
   /// Header fields of one request, including its trailers.
   public static final int HEADER_FIELDS = 256;
 

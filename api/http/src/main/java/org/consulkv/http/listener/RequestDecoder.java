@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes requests only as fast as the connection handles them. Bytes that are not decoded yet
 /// stay in its buffer, and reading from the socket pauses. A long head counts towards the memory
-/// budget before it is complete.
+/// budget before it is complete, and is decoded in the turns of [LongHeads].
 ///
 /// Threading: the channel's event loop.
 final class RequestDecoder extends StrictRequestDecoder {
@@ -28,6 +28,13 @@ final class RequestDecoder extends StrictRequestDecoder {
   private int headBytes;
   private MemoryBudget.@Nullable Transfer head;
   private int countedBytes;
+  private boolean waitsForTurn;
+  private boolean hasTurn;
+
+  /// Whether the buffer starts with a long, incomplete line of a chunked body. Netty searches it
+  /// again after each read.
+  private boolean inLongLine;
+
   private final Duration headerTimeout;
 
   /// Runs only while a head is incomplete, so most requests need no timer.
@@ -43,6 +50,10 @@ final class RequestDecoder extends StrictRequestDecoder {
   /// waiting.
   boolean isBehind() {
     return behind;
+  }
+
+  boolean waitsForTurn() {
+    return waitsForTurn;
   }
 
   /// Decodes the remaining bytes.
@@ -90,6 +101,16 @@ final class RequestDecoder extends StrictRequestDecoder {
     super.channelRead(context, read);
   }
 
+  /// Netty would ask for more input if nothing was decoded, even while reading is paused.
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    if (behind) {
+      context.fireChannelReadComplete();
+    } else {
+      super.channelReadComplete(context);
+    }
+  }
+
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws Exception {
@@ -103,14 +124,20 @@ final class RequestDecoder extends StrictRequestDecoder {
       return;
     }
     mayBeHttp2 = false;
+    if (!hasTurn && connection.takesRequests() && isLong(in)) {
+      waitsForTurn = true;
+      LongHeads.await(context.channel(), this::takeTurn);
+    }
     if (!connection.takesRequests()) {
       behind = true;
-      countHead(in.readableBytes());
+      countHead(headBytes + in.readableBytes());
       connection.updateReading();
       return;
     }
     int before = in.readableBytes();
     super.decode(context, in, out);
+    hasTurn &= out.isEmpty();
+    inLongLine = out.isEmpty() && in.readableBytes() > HttpLimits.SHORT_HEAD_BYTES;
     if (!connection.readsBody()) {
       headBytes += before - in.readableBytes();
       countHead(out.isEmpty() ? headBytes + in.readableBytes() : headBytes);
@@ -119,6 +146,35 @@ final class RequestDecoder extends StrictRequestDecoder {
       } else if (headerTimer == null) {
         startHeaderTimer(context);
       }
+    }
+  }
+
+  /// Whether the next step decodes a long head or line. The bytes behind a short head do not count.
+  private boolean isLong(ByteBuf in) {
+    int room = HttpLimits.SHORT_HEAD_BYTES - headBytes;
+    if (connection.readsBody() || in.readableBytes() <= room) {
+      return inLongLine;
+    }
+    boolean hasText = false;
+    boolean lineIsEmpty = false;
+    for (int i = 0; i < room; i++) {
+      byte next = in.getByte(in.readerIndex() + i);
+      if (next == '\n' && lineIsEmpty && hasText) {
+        return false;
+      }
+      lineIsEmpty = next == '\n' || (next == '\r' && lineIsEmpty);
+      hasText |= next > ' ';
+    }
+    return true;
+  }
+
+  private void takeTurn() {
+    waitsForTurn = false;
+    hasTurn = true;
+    try {
+      connection.resume();
+    } finally {
+      hasTurn = false;
     }
   }
 

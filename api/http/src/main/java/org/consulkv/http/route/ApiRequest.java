@@ -44,6 +44,8 @@ public final class ApiRequest implements Admission {
 
   private final @Nullable RequestOrigin origin;
   private QueryString query = QueryString.EMPTY;
+  private boolean isQueryParsed;
+  private QueryString.@Nullable Malformed malformed;
   private final HttpHeaders headers;
   private @Nullable Exchange exchange;
   private long startNanos;
@@ -98,14 +100,17 @@ public final class ApiRequest implements Admission {
     startNanos = System.nanoTime();
   }
 
-  /// Parses the parameters, and returns the error if they are malformed.
+  /// Parses the parameters once, and returns the error if they are malformed.
   public QueryString.@Nullable Malformed parseQuery() {
-    try {
-      query = QueryString.of(target);
-      return null;
-    } catch (QueryString.Malformed e) {
-      return e;
+    if (!isQueryParsed) {
+      isQueryParsed = true;
+      try {
+        query = QueryString.of(target);
+      } catch (QueryString.Malformed e) {
+        malformed = e;
+      }
     }
+    return malformed;
   }
 
   /// Executes one read for this request, such as a poll of its stream. The read is routed and
@@ -118,6 +123,7 @@ public final class ApiRequest implements Admission {
     read.begin(receiver);
     try {
       read.query = QueryString.of(readTarget);
+      read.isQueryParsed = true;
       api.gateway().admit(read.enclose(true), read.placement(), read);
     } catch (QueryString.Malformed e) {
       read.sendError(e);

@@ -36,6 +36,10 @@ import org.consulkv.state.radix.WatchSet;
 /// Threading: thread-safe.
 public final class PreparedQueries {
 
+  /// More than any name in DNS. Executing a query needs no permission, so the lookup of a longer
+  /// name waits for its caller's turn.
+  private static final int SHORT_NAME_CHARS = 256;
+
   private final Supplier<Snapshot> snapshots;
   private final RandomSource randomSource;
   private final AclResolver acl;
@@ -77,14 +81,15 @@ public final class PreparedQueries {
   }
 
   /// Whether [#resolve] must not run on an event loop.
-  static boolean needsRegex(Snapshot snapshot, String nameOrId) {
-    return find(snapshot, nameOrId).filter(QueryTemplates::hasRegex).isPresent();
+  static boolean isCostly(Snapshot snapshot, String nameOrId) {
+    return nameOrId.length() > SHORT_NAME_CHARS
+        || find(snapshot, nameOrId).filter(QueryTemplates::hasRegex).isPresent();
   }
 
   /// As [#resolve], for any thread.
   CompletableFuture<Optional<PreparedQuery>> resolveAsync(
       CallerId caller, Snapshot snapshot, String nameOrId) {
-    return needsRegex(snapshot, nameOrId)
+    return isCostly(snapshot, nameOrId)
         ? onWorker(caller, nameOrId, () -> resolve(snapshots.get(), nameOrId))
         : CompletableFuture.completedFuture(resolve(snapshot, nameOrId));
   }
@@ -118,9 +123,13 @@ public final class PreparedQueries {
   CompletableFuture<Optional<QueryResult>> executeAnywhere(
       CallerId caller, Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     if (acl.usesPrimary(snapshot)) {
-      String token =
-          find(snapshot, nameOrId).map(query -> token(query, options)).orElse(options.token());
-      return acl.load(snapshot, token)
+      CompletableFuture<Optional<PreparedQuery>> found =
+          nameOrId.length() > SHORT_NAME_CHARS
+              ? onWorker(caller, nameOrId, () -> find(snapshots.get(), nameOrId))
+              : CompletableFuture.completedFuture(find(snapshot, nameOrId));
+      return found
+          .thenApply(query -> query.map(it -> token(it, options)).orElse(options.token()))
+          .thenCompose(token -> acl.load(snapshot, token))
           .thenCompose(_ -> executeWithFailover(caller, snapshot, nameOrId, options));
     }
     return executeWithFailover(caller, snapshot, nameOrId, options);
@@ -134,7 +143,7 @@ public final class PreparedQueries {
   private CompletableFuture<Optional<QueryResult>> executeWithFailover(
       CallerId caller, Snapshot snapshot, String nameOrId, ExecuteOptions options) {
     CompletableFuture<Optional<QueryResult>> result =
-        needsRegex(snapshot, nameOrId)
+        isCostly(snapshot, nameOrId)
             ? null
             : QueryEvaluator.ifShort(() ->
                 withFailover(execute(snapshot, nameOrId, options, QueryLength.SHORT), options));

@@ -174,7 +174,7 @@ public final class QueryOperations {
       implements CatalogReader.Part<Optional<QueryResult>> {
     @Override
     public Optional<QueryResult> evaluate(Snapshot state) {
-      return PreparedQueries.needsRegex(state, nameOrId)
+      return PreparedQueries.isCostly(state, nameOrId)
           ? Optional.empty()
           : queries.execute(state, nameOrId, options);
     }
