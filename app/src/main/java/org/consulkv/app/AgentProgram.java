@@ -49,6 +49,7 @@ final class AgentProgram {
   static int run(SecureMode secure, OutputStream out, OutputStream err) {
     PrintStream stdout = new PrintStream(out, true, UTF_8);
     PrintStream stderr = new PrintStream(err, true, UTF_8);
+    JdkThreads.start();
     List<Runnable> earlyMessages = new ArrayList<>();
     LoadedConfig loaded = secure.load(earlyMessages::add);
     AgentConfig config = loaded.config();

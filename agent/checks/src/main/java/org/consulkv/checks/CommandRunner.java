@@ -1,48 +1,42 @@
 package org.consulkv.checks;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.base.process.ChildProcesses;
 import org.jspecify.annotations.Nullable;
 
-/// Runs programs on this machine and waits for them, each on its own thread, because reading a pipe
-/// blocks. A thread costs little compared to a process.
+/// Runs programs on this machine and waits for them on virtual threads. A running program costs one
+/// platform thread, on which the JDK waits for its exit status.
 ///
 /// Threading: thread-safe.
-final class CommandRunner implements AutoCloseable {
+final class CommandRunner {
+  private CommandRunner() {}
+
   /// The result of a program.
   ///
   /// @param output its last output
   record CommandResult(int exitCode, String output) {}
 
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          Thread.ofPlatform().name("check-command-", 0).daemon().factory());
-
   /// @param evaluate converts the result of the program
-  Prober.Running run(
+  static Prober.Running run(
       List<String> args,
       int outputLimit,
       Function<CommandResult, CheckResult> evaluate,
       Consumer<CheckResult> done) {
     Execution execution = new Execution(outputLimit);
-    threads.execute(() -> execution.run(args, evaluate, done));
+    execution.thread = Thread.startVirtualThread(() -> execution.run(args, evaluate, done));
     return execution;
-  }
-
-  @Override
-  public void close() {
-    threads.shutdown();
   }
 
   /// Threading: the fields are guarded by this object's lock; everything else belongs to the
   /// thread.
   private static final class Execution implements Prober.Running {
     private final OutputBuffer output;
+    private volatile @Nullable Thread thread;
     private boolean cancelled;
     private @Nullable ProcessGroup group;
 
@@ -60,13 +54,16 @@ final class CommandRunner implements AutoCloseable {
         if (started == null) {
           return;
         }
-        result = evaluate.apply(await(started.leader()));
+        result = evaluate.apply(await(started));
         clearGroup();
       } catch (IOException e) {
+        if (isCancelled()) {
+          return;
+        }
+        kill();
         result = CheckResult.critical("failed to invoke: " + e.getMessage());
       } catch (InterruptedException _) {
-        cancel();
-        return;
+        return; // cancelled
       }
       done.accept(result);
     }
@@ -99,16 +96,25 @@ final class CommandRunner implements AutoCloseable {
       }
     }
 
-    private CommandResult await(Process process) throws IOException, InterruptedException {
-      byte[] part = new byte[4096];
-      try (InputStream in = process.getInputStream()) {
-        for (int read = in.read(part); read >= 0; read = in.read(part)) {
-          synchronized (this) {
-            output.write(part, 0, read);
-          }
-        }
+    private CommandResult await(ProcessGroup started) throws IOException, InterruptedException {
+      var collector =
+          new OutputStream() {
+            @Override
+            public void write(int single) {
+              write(new byte[] {(byte) single}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+              synchronized (Execution.this) {
+                output.write(bytes, offset, length);
+              }
+            }
+          };
+      if (!ChildProcesses.readOutput(started.leader(), collector)) {
+        kill(); // no timeout will end its descendants
       }
-      return new CommandResult(process.waitFor(), outputSoFar());
+      return new CommandResult(started.leader().waitFor(), outputSoFar());
     }
 
     private synchronized String outputSoFar() {
@@ -128,9 +134,14 @@ final class CommandRunner implements AutoCloseable {
     public void cancel() {
       synchronized (this) {
         cancelled = true;
-        if (group != null) {
-          group.kill();
-        }
+        kill();
+      }
+      Objects.requireNonNull(thread).interrupt(); // it may wait for its turn to start
+    }
+
+    private synchronized void kill() {
+      if (group != null) {
+        group.kill();
       }
     }
   }

@@ -7,11 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.base.text.ProbeTarget;
+import org.consulkv.base.thread.ThreadPool;
 
 /// Resolves host names with the system's resolver, which blocks, on a few threads that end when
 /// they are idle. IP addresses are returned at once. Probes share the look-up of a name, so that
@@ -37,15 +36,7 @@ final class HostResolver implements AutoCloseable {
     this.remoteOnly = remoteOnly;
     this.names = names;
     // The queue contains at most one entry for each name.
-    threads =
-        new ThreadPoolExecutor(
-            MAX_THREADS,
-            MAX_THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("check-names-", 0).daemon().factory());
-    threads.allowCoreThreadTimeOut(true);
+    threads = ThreadPool.of("check-names", MAX_THREADS).endingWhenIdle();
   }
 
   /// @param host empty for this machine

@@ -2,6 +2,7 @@ package org.consulkv.checks;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.consulkv.base.thread.ThreadLimit;
 import org.consulkv.checks.CheckRunners.RunningCheck;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -108,7 +109,14 @@ final class PeriodicCheck implements RunningCheck {
       current = run;
       timer = timers.after(timeout, () -> timedOut(run));
     }
-    run.started(prober.start(result -> end(run, result)));
+    try {
+      run.started(prober.start(result -> end(run, result)));
+    } catch (OutOfMemoryError e) {
+      if (!ThreadLimit.isCauseOf(e)) {
+        throw e;
+      }
+      end(run, CheckResult.critical("failed to start the check: " + ThreadLimit.REACHED));
+    }
   }
 
   private void timedOut(Run run) {

@@ -25,7 +25,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +33,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.ProxySettings;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.base.thread.ThreadPool;
 
 /// Network access for probes: one event loop, threads for name lookups, and two that search bodies.
 ///
@@ -134,14 +134,7 @@ final class ProbeNetwork implements AutoCloseable {
   }
 
   private static ThreadPoolExecutor oneThread(String name) {
-    return new ThreadPoolExecutor(
-        1,
-        1,
-        0,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(),
-        Thread.ofPlatform().daemon().name(name + "-", 0).factory(),
-        new ThreadPoolExecutor.DiscardPolicy());
+    return ThreadPool.of(name, 1, Integer.MAX_VALUE, new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /// For TCP connections, without a connect timeout.

@@ -1,6 +1,7 @@
 package org.consulkv.checks;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
@@ -8,10 +9,13 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.consulkv.base.file.FileThreads;
 import org.consulkv.base.process.ChildProcesses;
 
 /// A program and all processes that it starts, which can be killed together. If the system has
@@ -26,6 +30,9 @@ public final class ProcessGroup {
           .map(Path::of)
           .filter(Files::isExecutable)
           .findFirst();
+
+  /// The programs whose files are being looked for.
+  private static final Set<String> SEARCHED = new HashSet<>();
 
   private final Process leader;
 
@@ -46,13 +53,13 @@ public final class ProcessGroup {
   /// Starts the program with the input, outputs and environment that `prepare` sets.
   public static ProcessGroup start(List<String> args, Consumer<ProcessBuilder> prepare)
       throws IOException {
-    requireProgram(args.getFirst());
+    findProgram(args.getFirst());
     List<String> command = new ArrayList<>();
     SETSID.ifPresent(setsid -> command.add(setsid.toString()));
     command.addAll(args);
     ProcessBuilder builder = ChildProcesses.builder(command);
     prepare.accept(builder);
-    return new ProcessGroup(builder.start());
+    return new ProcessGroup(ChildProcesses.start(builder));
   }
 
   /// The program itself, for its output and exit code.
@@ -83,6 +90,29 @@ public final class ProcessGroup {
       int _ = (int) kill.invokeExact((int) -leaderPid, SIGKILL);
     } catch (Throwable e) {
       throw new IllegalStateException("cannot kill the process group: " + e, e);
+    }
+  }
+
+  /// Looks for each program once at a time. If its file system hangs, it then occupies one thread,
+  /// however often its check is repeated.
+  private static void findProgram(String program) throws IOException {
+    synchronized (SEARCHED) {
+      try {
+        while (!SEARCHED.add(program)) {
+          SEARCHED.wait();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw (IOException) new InterruptedIOException("interrupted").initCause(e);
+      }
+    }
+    try {
+      FileThreads.run(() -> requireProgram(program));
+    } finally {
+      synchronized (SEARCHED) {
+        SEARCHED.remove(program);
+        SEARCHED.notifyAll();
+      }
     }
   }
 

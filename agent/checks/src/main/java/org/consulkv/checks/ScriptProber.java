@@ -7,19 +7,17 @@ import org.consulkv.base.text.GoDuration;
 
 /// Runs a command: exit code 0 is passing, 1 is a warning, anything else is critical.
 final class ScriptProber implements Prober {
-  private final CommandRunner commands;
   private final List<String> args;
   private final int outputLimit;
 
-  ScriptProber(CommandRunner commands, List<String> args, int outputLimit) {
-    this.commands = commands;
+  ScriptProber(List<String> args, int outputLimit) {
     this.args = args;
     this.outputLimit = outputLimit;
   }
 
   @Override
   public Running start(Consumer<CheckResult> done) {
-    return commands.run(
+    return CommandRunner.run(
         args, outputLimit, ended -> evaluate(ended.exitCode(), ended.output()), done);
   }
 

@@ -18,7 +18,6 @@ final class SystemProberFactory implements ProberFactory {
   private final DockerHost dockerHost =
       new DockerHost(System.getenv().getOrDefault("DOCKER_HOST", ""));
   private @Nullable ProbeNetwork network;
-  private @Nullable CommandRunner commands;
 
   SystemProberFactory(Supplier<CheckTls> tls, Clock clock) {
     this(tls, clock, false);
@@ -39,9 +38,9 @@ final class SystemProberFactory implements ProberFactory {
       case Probe.Udp udp -> new UdpProber(network(), udp.target(), udpWait(check));
       case Probe.Grpc grpc -> new GrpcProber(network(), grpc);
       case Probe.H2Ping h2ping -> new H2PingProber(network(), h2ping);
-      case Probe.Script script -> new ScriptProber(commands(), script.args(), outputLimit);
+      case Probe.Script script -> new ScriptProber(script.args(), outputLimit);
       case Probe.Docker docker -> new DockerProber(network(), dockerHost, docker, outputLimit);
-      case Probe.OsService unit -> new SystemdProber(commands(), "systemctl", unit.name());
+      case Probe.OsService unit -> new SystemdProber("systemctl", unit.name());
     };
   }
 
@@ -60,20 +59,10 @@ final class SystemProberFactory implements ProberFactory {
     return network;
   }
 
-  private CommandRunner commands() {
-    if (commands == null) {
-      commands = new CommandRunner();
-    }
-    return commands;
-  }
-
   @Override
   public synchronized void close() {
     if (network != null) {
       network.close();
-    }
-    if (commands != null) {
-      commands.close();
     }
   }
 }

@@ -9,13 +9,11 @@ import java.util.function.Consumer;
 final class SystemdProber implements Prober {
   private static final int OUTPUT_BYTES = 4096;
 
-  private final CommandRunner commands;
   private final String systemctl;
   private final String unit;
 
   /// @param systemctl the program's name or path
-  SystemdProber(CommandRunner commands, String systemctl, String unit) {
-    this.commands = commands;
+  SystemdProber(String systemctl, String unit) {
     this.systemctl = systemctl;
     this.unit = unit;
   }
@@ -23,7 +21,7 @@ final class SystemdProber implements Prober {
   @Override
   public Running start(Consumer<CheckResult> done) {
     List<String> args = List.of(systemctl, "show", "--property=LoadState,ActiveState", "--", unit);
-    return commands.run(args, OUTPUT_BYTES, this::evaluate, done);
+    return CommandRunner.run(args, OUTPUT_BYTES, this::evaluate, done);
   }
 
   @Override

@@ -61,6 +61,18 @@ class ScriptProberTest {
   }
 
   @Test
+  void readsMoreOutputThanAPipeHolds() {
+    assertThat(shell("head -c 1000000 /dev/zero").output()).startsWith("Captured 4096 of 1000000 ");
+  }
+
+  @Test
+  void waitsForTheOutputOfAChildThatOutlivesTheScript() {
+    // The first output fills the pipe, so the script ends only after the agent has begun to read.
+    String child = "(while kill -0 $$ 2>/dev/null; do :; done; echo late) &";
+    assertThat(shell("head -c 200000 /dev/zero; " + child).output()).endsWith("late\n");
+  }
+
+  @Test
   void reportsAMissingProgram() {
     assertThat(run("nosuchprogram").output())
         .isEqualTo("failed to invoke: exec: \"nosuchprogram\": executable file not found in $PATH");
@@ -142,8 +154,9 @@ class ScriptProberTest {
             return 1;
           }
         };
-    try (CommandRunner commands = new CommandRunner()) {
-      Prober.Running running = commands.run(hanging, 100, _ -> CheckResult.passing(""), _ -> {});
+    try {
+      Prober.Running running =
+          CommandRunner.run(hanging, 100, _ -> CheckResult.passing(""), _ -> {});
       starting.get(20, TimeUnit.SECONDS);
       CompletableFuture.runAsync(running::cancel).get(20, TimeUnit.SECONDS);
     } finally {
@@ -168,8 +181,6 @@ class ScriptProberTest {
     Path systemctl = folder.resolve("systemctl");
     Files.writeString(systemctl, "#!/bin/sh\ncat <<END\n" + state + "\nEND\n");
     Files.setPosixFilePermissions(systemctl, PosixFilePermissions.fromString("rwxr-xr-x"));
-    try (CommandRunner commands = new CommandRunner()) {
-      return SingleProbe.result(new SystemdProber(commands, systemctl.toString(), "web"));
-    }
+    return SingleProbe.result(new SystemdProber(systemctl.toString(), "web"));
   }
 }

@@ -26,6 +26,7 @@ import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.FileDescriptorLimit;
 import org.consulkv.node.lifecycle.StartRollback;
+import org.consulkv.node.lifecycle.UncaughtFailures;
 import org.consulkv.node.lifecycle.Version;
 import org.consulkv.node.load.ClusterLoad;
 import org.consulkv.node.local.LocalService;
@@ -148,8 +149,7 @@ public final class RunningAgent implements Agent {
   /// @throws AgentException if it cannot start; everything that was started is stopped then
   public static RunningAgent start(LoadedConfig loaded, AgentDependencies dependencies) {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
-    // An error on any thread, such as a broken invariant, stops the agent.
-    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> failed(thread, failure, ended));
+    Thread.setDefaultUncaughtExceptionHandler(new UncaughtFailures(() -> ended.complete(1)));
     return assemble(loaded, dependencies, AgentNetwork.DEDICATED, ended);
   }
 
@@ -249,16 +249,6 @@ public final class RunningAgent implements Agent {
           .log("the server cannot continue and the agent stops");
     } else {
       LOG.error("the server has failed and the agent must stop", failure);
-    }
-  }
-
-  private static void failed(Thread thread, Throwable failure, CompletableFuture<Integer> ended) {
-    LOG.atError()
-        .addKeyValue("thread", thread.getName())
-        .setCause(failure)
-        .log("unexpected failure");
-    if (failure instanceof Error) {
-      ended.complete(1);
     }
   }
 

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogMembership;
@@ -49,8 +49,7 @@ public final class InMemoryLog<R> implements ReplicatedLog<R> {
     this.machine = machine;
     this.fatal = fatal;
     this.batcher = new Batcher<>(limits, Batcher.Linger.NEVER, this::append);
-    this.applyThread =
-        Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("log-apply").factory());
+    this.applyThread = ThreadPool.of("log-apply", 1);
   }
 
   @Override

@@ -26,6 +26,7 @@ import org.consulkv.rpc.RpcServer;
 ///
 /// Threading: thread-safe.
 final class RaftRpc implements AutoCloseable {
+  private final RatisThreads threads = new RatisThreads();
   private final AddressBook addresses;
   private final RpcMethods methods;
   private final Runnable closePort;
@@ -81,6 +82,10 @@ final class RaftRpc implements AutoCloseable {
   }
 
   /// The methods that other agents can call on this server.
+  RatisThreads threads() {
+    return threads;
+  }
+
   RpcMethods methods() {
     return methods;
   }

@@ -11,10 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -37,6 +35,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -77,13 +76,7 @@ final class RaftTransport implements RaftServerRpc {
 
   private final Elections elections;
   private final ExecutorService thread =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(MAX_QUEUED_REQUESTS),
-          Thread.ofPlatform().daemon().name("raft-receive").factory());
+      ThreadPool.of("raft-receive", 1, MAX_QUEUED_REQUESTS, new ThreadPoolExecutor.AbortPolicy());
 
   RaftTransport(RpcType type, RaftServer server, RaftRpc rpc) {
     this.type = type;
@@ -244,6 +237,9 @@ final class RaftTransport implements RaftServerRpc {
             answer(parse(parser, bytes), head, processor, answer);
           } catch (RpcException malformed) {
             answer.completeExceptionally(malformed);
+          } catch (OutOfMemoryError e) { // a change of role starts threads
+            answer.completeExceptionally(unavailable());
+            rpc.threads().uncaughtException(Thread.currentThread(), e);
           }
         });
       } catch (RejectedExecutionException closed) {

@@ -9,14 +9,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LogException;
@@ -58,15 +57,12 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
 
   /// `timers` are too coarse, and must not wait for Ratis: they detect that it hangs.
   private final ScheduledExecutorService lingerThread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          Thread.ofPlatform().daemon().name("raft-linger").factory(),
+      ThreadPool.scheduling(
+          "raft-linger",
           new ThreadPoolExecutor.DiscardPolicy()); // a closed batcher has no commands
 
   private final LeadershipNotifier leadership;
-  private final ExecutorService leadershipThread =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("raft-leadership").factory());
+  private final ExecutorService leadershipThread = ThreadPool.of("raft-leadership", 1);
 
   private RatisLog(
       RatisLogConfig config,

@@ -27,6 +27,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -255,15 +256,16 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
   /// this lock while it waits for the thread of this appender to end, so another thread has to wait
   /// for it.
   private static <T> T onOtherThread(Supplier<T> task) throws IOException {
+    ThreadPool thread = ThreadPool.of("raft-snapshot-read", 1);
     try {
-      return CompletableFuture.supplyAsync(
-              task, Thread.ofPlatform().daemon().name("raft-snapshot-read")::start)
-          .get();
+      return CompletableFuture.supplyAsync(task, thread).get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw (IOException) new InterruptedIOException().initCause(e);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
+    } finally {
+      thread.shutdown();
     }
   }
 

@@ -108,6 +108,7 @@ final class RatisNode<R> implements RaftState {
               RatisSettings.setForGroupServer(properties);
               return machine;
             })
+            .setThreadGroup(rpc.threads())
             .setProperties(properties)
             .setParameters(RaftRpcType.parameters(rpc))
             .build();

@@ -5,11 +5,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
@@ -48,8 +49,7 @@ final class RatisSupervisor<R> {
   private final Scrubber scrubber;
   private final SnapshotScheduler<R> snapshots;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("raft-supervisor").factory());
+      ThreadPool.scheduling("raft-supervisor", new ThreadPoolExecutor.AbortPolicy());
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The running server; null while the log is not writable.
@@ -105,6 +105,7 @@ final class RatisSupervisor<R> {
     repair = new PeerRepair(config.id(), directory, snapshots, rpc, this::reopen, timers, thread);
     scrubber = new Scrubber(directory, snapshots, this::node, timers);
     replica.onErasure(scrubber::discardSetAside);
+    rpc.threads().restartWith(this::restartRatis);
     outage = beforeStart();
   }
 

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.consulkv.base.file.DirectInput;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
@@ -48,8 +48,7 @@ final class Scrubber implements AutoCloseable {
   private final LogDirectory directory;
   private final SnapshotScheduler<?> snapshots;
   private final Supplier<? extends @Nullable RaftState> node;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("raft-scrub").factory());
+  private final ExecutorService thread = ThreadPool.of("raft-scrub", 1);
   private final PeriodicTask task;
   private volatile ServerCondition condition = ServerCondition.HEALTHY;
   private volatile long staleTerm;

@@ -5,13 +5,13 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
@@ -61,9 +61,7 @@ final class SnapshotScheduler<R> {
   private final RaftObserver observer;
   private final Supplier<RatisLogConfig.Snapshots> config;
   private final Function<LogRetention.Compaction, CompletableFuture<Long>> purge;
-  private final ExecutorService writer =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("raft-snapshot").factory());
+  private final ExecutorService writer = ThreadPool.of("raft-snapshot", 1);
 
   private volatile TermIndex newest = NONE;
   private volatile long commandsInNewest;

@@ -7,10 +7,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
@@ -26,9 +26,7 @@ final class SyncProbe implements AutoCloseable {
   private final Path group;
   private final DiskSpaceGuard disk;
   private final long commandBytes;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("raft-disk-probe").factory());
+  private final ExecutorService thread = ThreadPool.of("raft-disk-probe", 1);
   private final AtomicBoolean running = new AtomicBoolean();
   private volatile Result last = new Result(0, 0, ServerCondition.HEALTHY);
 

@@ -46,24 +46,28 @@ public enum SocketTransport {
     return Epoll.isAvailable() ? EPOLL : NIO;
   }
 
-  /// Creates event loops on daemon threads, which do not keep the process alive.
+  /// Creates event loops on daemon threads, which do not keep the process alive. They start now: at
+  /// the limit on threads, a connection could otherwise get a loop that cannot start.
   public MultiThreadIoEventLoopGroup loops(String name, int count) {
-    return new MultiThreadIoEventLoopGroup(
-        count,
-        new DefaultThreadFactory(name, true),
-        this == EPOLL ? RetainingEpollHandler.newFactory() : NioIoHandler.newFactory()) {
-      @Override
-      protected IoEventLoop newChild(
-          Executor executor, IoHandlerFactory sockets, Object... unused) {
-        return new SingleThreadIoEventLoop(
-            this,
-            executor,
-            sockets,
-            Integer.MAX_VALUE,
-            RejectedExecutionHandlers.reject(),
-            TASK_TIME.toMillis());
-      }
-    };
+    var loops =
+        new MultiThreadIoEventLoopGroup(
+            count,
+            new DefaultThreadFactory(name, true),
+            this == EPOLL ? RetainingEpollHandler.newFactory() : NioIoHandler.newFactory()) {
+          @Override
+          protected IoEventLoop newChild(
+              Executor executor, IoHandlerFactory sockets, Object... unused) {
+            return new SingleThreadIoEventLoop(
+                this,
+                executor,
+                sockets,
+                Integer.MAX_VALUE,
+                RejectedExecutionHandlers.reject(),
+                TASK_TIME.toMillis());
+          }
+        };
+    loops.forEach(loop -> loop.execute(() -> {}));
+    return loops;
   }
 
   public Class<? extends ServerChannel> listening() {

@@ -72,6 +72,26 @@ class ForbiddenApisTest {
   }
 
   @Test
+  void agentsStartPoolsAndProgramsInOnePlaceOnly() throws Exception {
+    List<Path> modules =
+        Stream.of(
+                "limits",
+                "rpc",
+                "consensus",
+                "gossip",
+                "server",
+                "checks",
+                "node",
+                "http",
+                "dns",
+                "consulrpc",
+                "app")
+            .map(Repository::module)
+            .toList();
+    assertThat(violations(modules, "threads.txt")).isEmpty();
+  }
+
+  @Test
   void certificatesAreVerifiedInOnePlaceOnly() throws Exception {
     List<Path> modules =
         Stream.of("rpc", "server", "checks", "node", "http", "cli", "app")

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.text.Excerpts;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.thread.ThreadPool;
 
 /// Runs a program for its standard output. Errors do not contain the arguments, which may be
 /// credentials.
@@ -37,7 +38,7 @@ final class ExternalCommand {
       throws IOException {
     ProcessBuilder builder = ChildProcesses.builder(arguments);
     builder.environment().putAll(variables);
-    Process process = builder.start();
+    Process process = ChildProcesses.start(builder);
     try {
       process.getOutputStream().close();
       Future<String> errors = inBackground(() -> errors(process.getErrorStream()));
@@ -90,7 +91,7 @@ final class ExternalCommand {
   /// Uses a platform thread, because reading a pipe would block the carrier of a virtual one.
   private static <T> Future<T> inBackground(java.util.concurrent.Callable<T> work) {
     FutureTask<T> task = new FutureTask<>(work);
-    Thread.ofPlatform().name("join-command").daemon().start(task);
+    ThreadPool.of("join-command", 1).endingWhenIdle().execute(task);
     return task;
   }
 }

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.gossip.swim.Address;
@@ -12,6 +13,9 @@ import org.consulkv.gossip.swim.Address;
 ///
 /// @param host without brackets
 record JoinAddress(String host, int port) {
+  /// Callers of the API choose the names, and each lookup blocks a carrier of virtual threads.
+  private static final Semaphore LOOKUPS = new Semaphore(16);
+
   /// @param defaultPort the port if the text has none
   /// @throws IllegalArgumentException if the port is invalid
   static JoinAddress parse(String text, int defaultPort) {
@@ -34,8 +38,13 @@ record JoinAddress(String host, int port) {
   /// @throws UnknownHostException if there are none
   List<Address> resolve() throws UnknownHostException {
     List<Address> all = new ArrayList<>();
-    for (InetAddress one : InetAddress.getAllByName(host)) {
-      all.add(new Address(Bytes.owning(one.getAddress()), port));
+    LOOKUPS.acquireUninterruptibly();
+    try {
+      for (InetAddress one : InetAddress.getAllByName(host)) {
+        all.add(new Address(Bytes.owning(one.getAddress()), port));
+      }
+    } finally {
+      LOOKUPS.release();
     }
     return all;
   }

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.config.LogLevel;
 import org.consulkv.node.unix.UnixDatagram;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +37,7 @@ final class Syslog implements AutoCloseable {
   private final int facility;
   private final String tag = " consul[" + ProcessHandle.current().pid() + "]: ";
   private final ThreadPoolExecutor sender =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_QUEUED),
-          Thread.ofPlatform().daemon().name("syslog").factory(),
-          new ThreadPoolExecutor.DiscardPolicy());
+      ThreadPool.of("syslog", 1, MAX_QUEUED, new ThreadPoolExecutor.DiscardPolicy());
 
   /// Only for a daemon that takes no datagrams.
   private @Nullable SocketChannel stream;

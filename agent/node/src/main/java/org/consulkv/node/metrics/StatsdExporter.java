@@ -7,10 +7,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.config.StatsdConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,14 +61,8 @@ final class StatsdExporter implements AutoCloseable {
     private final StatsdTransport transport;
     private final Function<Measurement, String> format;
     private final ThreadPoolExecutor sender =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED_INTERVALS),
-            Thread.ofPlatform().daemon().name("statsd").factory(),
-            new ThreadPoolExecutor.DiscardOldestPolicy());
+        ThreadPool.of(
+            "statsd", 1, MAX_QUEUED_INTERVALS, new ThreadPoolExecutor.DiscardOldestPolicy());
 
     /// Confined to the sender's thread.
     private boolean failing;

@@ -6,10 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.OutputBuffer;
 import org.consulkv.checks.ProcessGroup;
 import org.consulkv.config.RaftConfig.SnapshotCommandConfig;
+import org.consulkv.limits.turns.WorkerThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,15 +49,16 @@ final class SnapshotCommand implements AutoCloseable {
     Process process = group.leader();
     var errors = new OutputBuffer(ERROR_BYTES);
     try {
-      Thread reader =
-          Thread.ofPlatform().name("snapshot-command").daemon().start(() -> read(process, errors));
+      CompletableFuture<Void> read =
+          CompletableFuture.runAsync(
+              () -> read(process, errors), WorkerThreads.of("snapshot-command", 1));
       boolean ended = process.waitFor(config.timeout());
       if (ended && process.exitValue() == 0) {
         return;
       } else if (!ended) {
         kill();
       }
-      boolean _ = reader.join(OUTPUT_TIMEOUT);
+      read.completeOnTimeout(null, OUTPUT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
       String result =
           ended
               ? "ended with status " + process.exitValue()

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.config.AuditConfig;
 import org.consulkv.node.log.LogFile;
 import org.consulkv.node.metrics.CounterMetric;
@@ -68,13 +67,7 @@ public final class AuditLog implements AutoCloseable {
 
   /// One thread, which ends when it is idle.
   private static Executor writer() {
-    return new ThreadPoolExecutor(
-        0,
-        1,
-        10,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(),
-        Thread.ofPlatform().daemon().name("audit-log").factory());
+    return ThreadPool.of("audit-log", 1).endingWhenIdle();
   }
 
   public boolean isEnabled() {

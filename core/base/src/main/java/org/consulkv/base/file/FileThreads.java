@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.base.thread.ThreadLimit;
 
 /// Moves the file operations of virtual threads to platform threads. A virtual thread keeps its
 /// carrier during such an operation, and there is only one carrier for each processor. So a few
@@ -17,9 +18,12 @@ import java.util.concurrent.TimeUnit;
 public final class FileThreads {
   private static final int MAX_OPERATIONS = 64;
   private static final Semaphore PERMITS = new Semaphore(MAX_OPERATIONS);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /// One thread stays, so that operations also proceed at the [ThreadLimit].
   private static final Executor THREADS =
       new ThreadPoolExecutor(
-          0,
+          1,
           Integer.MAX_VALUE,
           1,
           TimeUnit.SECONDS,
@@ -42,7 +46,7 @@ public final class FileThreads {
     }
     PERMITS.acquireUninterruptibly();
     try {
-      CompletableFuture.runAsync(() -> runWrapped(operation), THREADS).join();
+      start(operation).join();
     } catch (CompletionException e) {
       switch (e.getCause()) {
         case IOException cause -> throw cause;
@@ -52,6 +56,22 @@ public final class FileThreads {
       }
     } finally {
       PERMITS.release();
+    }
+  }
+
+  private static CompletableFuture<Void> start(Operation operation) {
+    while (true) {
+      try {
+        return CompletableFuture.runAsync(() -> runWrapped(operation), THREADS);
+      } catch (OutOfMemoryError e) {
+        if (!ThreadLimit.isCauseOf(e)) {
+          throw e;
+        }
+        // Unlike parking, this also waits if the thread is interrupted.
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, RETRY_NANOS, TimeUnit.NANOSECONDS)
+            .join();
+      }
     }
   }
 

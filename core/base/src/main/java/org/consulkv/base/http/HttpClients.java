@@ -13,6 +13,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,6 +22,7 @@ import javax.net.ssl.TrustManager;
 import org.consulkv.base.pem.SystemAuthorities;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.base.thread.ThreadLimit;
 import org.consulkv.base.tls.CertificateVerifier;
 
 /// Sets up the JDK's HTTP client with the proxy of the environment and our rules for certificates.
@@ -74,11 +76,22 @@ public final class HttpClients {
       int maxBytes,
       String server)
       throws IOException {
-    HttpClient client = settings.build();
+    HttpClient client = build(settings);
     try {
-      return client
-          .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes))
-          .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return exchange(client, request, timeout, maxBytes, server);
+    } finally {
+      client.shutdownNow();
+    }
+  }
+
+  /// Sends one request with a client that stays open.
+  public static HttpResponse<byte[]> exchange(
+      HttpClient client, HttpRequest request, Duration timeout, int maxBytes, String server)
+      throws IOException {
+    CompletableFuture<HttpResponse<byte[]>> response =
+        client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes));
+    try {
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new IOException("timed out waiting for " + server, e);
     } catch (ExecutionException e) {
@@ -89,7 +102,18 @@ public final class HttpClients {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for " + server, e);
     } finally {
-      client.shutdownNow();
+      response.cancel(true);
+    }
+  }
+
+  /// Returns a client that has one platform thread, whatever the number of its requests.
+  ///
+  /// @throws IOException if that thread cannot start
+  public static HttpClient build(HttpClient.Builder settings) throws IOException {
+    try {
+      return settings.executor(Thread::startVirtualThread).build();
+    } catch (OutOfMemoryError e) {
+      throw ThreadLimit.isCauseOf(e) ? new IOException(ThreadLimit.REACHED, e) : new IOException(e);
     }
   }
 

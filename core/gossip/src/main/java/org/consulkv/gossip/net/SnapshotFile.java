@@ -12,10 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.gossip.serf.SnapshotRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,14 +40,9 @@ final class SnapshotFile implements AutoCloseable {
 
   /// A platform thread, because a hung disk would block the carrier of a virtual one.
   private final ExecutorService writer =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(MAX_QUEUED_LINES),
-          Thread.ofPlatform().daemon().name("gossip-snapshot").factory(),
-          new ThreadPoolExecutor.DiscardOldestPolicy());
+      ThreadPool.of(
+              "gossip-snapshot", 1, MAX_QUEUED_LINES, new ThreadPoolExecutor.DiscardOldestPolicy())
+          .endingWhenIdle();
 
   private final List<String> lines = new ArrayList<>();
   private Writer out = Writer.nullWriter();

@@ -1,9 +1,7 @@
 package org.consulkv.limits.turns;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import org.consulkv.base.thread.ThreadPool;
 
 /// Threads for long computations. Virtual threads are not preempted, so a few such computations on
 /// them would stall all others.
@@ -12,22 +10,11 @@ public final class WorkerThreads {
   public static final int FOR_REQUESTS =
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
-  private static final long IDLE_SECONDS = 1;
-
   private WorkerThreads() {}
 
   /// Returns an executor that starts tasks in order. Its threads end when they are idle, so it need
   /// not be closed. The caller bounds the number of waiting tasks.
   public static Executor of(String name, int threads) {
-    var pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name(name + "-", 0).factory());
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return ThreadPool.of(name, threads).endingWhenIdle();
   }
 }

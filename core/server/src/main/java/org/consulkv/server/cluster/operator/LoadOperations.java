@@ -43,6 +43,11 @@ public final class LoadOperations {
     }
 
     @Override
+    public boolean isOneWrite() {
+      return false; // it writes nothing
+    }
+
+    @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_READ;
     }
@@ -167,6 +172,11 @@ public final class LoadOperations {
     @Override
     public boolean isEssential(Context context) {
       return true;
+    }
+
+    @Override
+    public boolean isOneWrite() {
+      return false; // its caller must be able to remove its own limit
     }
 
     @Override

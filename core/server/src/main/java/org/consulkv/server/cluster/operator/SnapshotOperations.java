@@ -22,6 +22,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.pki.KeyEncryption;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
@@ -63,10 +64,9 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotOperations {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
 
-  /// Gives each task a platform thread. Saving and restoring compute for seconds, and a virtual
-  /// thread would keep its carrier from other requests.
-  public static final Executor THREADS =
-      task -> Thread.ofPlatform().daemon().name("snapshot-archive").start(task);
+  /// Saving and restoring compute for seconds, and a virtual thread would keep its carrier from
+  /// other requests.
+  public static final Executor THREADS = WorkerThreads.of("snapshot-archive", 8);
 
   private static final int IN_FLIGHT = 16;
 

@@ -11,8 +11,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.FormEncoding;
@@ -27,6 +29,14 @@ record JsonClient(String certificates) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_BYTES = 1 << 20;
+
+  /// The clients that have requests in progress. Each has a platform thread, and logins need no
+  /// token, so concurrent requests to one server share a client. Guarded by its own lock.
+  private static final Map<Target, SharedClient> CLIENTS = new HashMap<>();
+
+  private record Target(String scheme, String authority, String certificates) {}
+
+  private record SharedClient(HttpClient client, AtomicInteger requests) {}
 
   /// A response with a status other than success.
   static final class StatusException extends IOException {
@@ -96,12 +106,39 @@ record JsonClient(String certificates) {
 
   private byte[] send(HttpRequest request) throws IOException {
     URI uri = request.uri();
-    HttpResponse<byte[]> response =
-        HttpClients.exchange(client(uri), request, TIMEOUT, MAX_BYTES, uri.toString());
+    var target = new Target(uri.getScheme(), uri.getRawAuthority(), certificates);
+    SharedClient shared = acquire(target, uri);
+    HttpResponse<byte[]> response;
+    try {
+      response = HttpClients.exchange(shared.client(), request, TIMEOUT, MAX_BYTES, uri.toString());
+    } finally {
+      release(target, shared);
+    }
     if (response.statusCode() / 100 != 2) {
       throw new StatusException(uri, response.statusCode());
     }
     return response.body();
+  }
+
+  private SharedClient acquire(Target target, URI server) throws IOException {
+    synchronized (CLIENTS) {
+      SharedClient shared = CLIENTS.get(target);
+      if (shared == null) {
+        shared = new SharedClient(HttpClients.build(client(server)), new AtomicInteger());
+        CLIENTS.put(target, shared);
+      }
+      shared.requests().incrementAndGet();
+      return shared;
+    }
+  }
+
+  private static void release(Target target, SharedClient shared) {
+    synchronized (CLIENTS) {
+      if (shared.requests().decrementAndGet() == 0) {
+        CLIENTS.remove(target);
+        shared.client().shutdownNow();
+      }
+    }
   }
 
   private HttpClient.Builder client(URI server) throws IOException {

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.base.process;
+
+import org.jspecify.annotations.NullMarked;

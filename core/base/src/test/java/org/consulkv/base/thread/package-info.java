@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.base.thread;
+
+import org.jspecify.annotations.NullMarked;
