@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.HttpHandler;
 import org.consulkv.cli.watch.RetryDelay;
@@ -76,13 +77,14 @@ final class AgentWatches implements AutoCloseable {
       running.add(
           Thread.ofVirtual()
               .name("watch-" + watch.type())
-              .start(() -> run(watch, token, address.get(), config.https())));
+              .start(() -> run(watch, token, address.get(), config)));
     }
   }
 
   /// Does not verify the certificate of the HTTPS listener: this process owns that socket, and the
   /// certificate need not name its address.
-  private static void run(WatchConfig watch, String token, String address, TlsConfig https) {
+  private static void run(WatchConfig watch, String token, String address, AgentConfig config) {
+    TlsConfig https = config.https();
     Client client =
         new Client(
             new ClientConfig(
@@ -102,7 +104,9 @@ final class AgentWatches implements AutoCloseable {
                 watch.stale(),
                 Map.of())); // no proxy between an agent and itself
     try {
-      WatchQuery query = WatchQuery.of(spec(watch));
+      WatchQuery query =
+          WatchQuery.of(spec(watch))
+              .storingIn(config.process().dataDir().orElseGet(TemporaryFile::directory));
       if (watch.changes()) {
         new ChangeWatcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
       } else {

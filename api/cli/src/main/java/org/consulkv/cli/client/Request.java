@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.ProxySettings;
 import org.consulkv.base.http.UserInfo;
@@ -28,7 +29,8 @@ public final class Request {
   private final List<String> params = new ArrayList<>(4);
   private final StringBuilder headers = new StringBuilder();
   private byte @Nullable [] body;
-  private @Nullable InputStream stream;
+  private @Nullable Supplier<InputStream> stream;
+  private boolean isRepeatable = true;
   private long streamBytes;
   private boolean toAgent = true;
 
@@ -79,6 +81,12 @@ public final class Request {
 
   /// Sets a body that is read while it is sent.
   public Request body(InputStream bytes, long length) {
+    isRepeatable = false;
+    return repeatableBody(() -> bytes, length);
+  }
+
+  /// Sets a body that is read while it is sent, and again after a redirect.
+  public Request repeatableBody(Supplier<InputStream> bytes, long length) {
     stream = bytes;
     streamBytes = length;
     return this;
@@ -128,7 +136,7 @@ public final class Request {
     // Other bodies have tokens, gossip keys, private keys, or the passwords of checks.
     boolean isData = path.matches("/v1/(kv|txn|session|event)(/.*)?");
     boolean mayHoldSecret = !toAgent || path.startsWith("/v1/acl/") || (body != null && !isData);
-    if (stream != null || (mayHoldSecret && !target.isSameHost(to.server()))) {
+    if (!isRepeatable || (mayHoldSecret && !target.isSameHost(to.server()))) {
       return false;
     }
     return method.equals("GET")
@@ -300,7 +308,7 @@ public final class Request {
       if (body != null) {
         out.write(body);
       } else if (stream != null) {
-        stream.transferTo(out);
+        stream.get().transferTo(out);
       }
     } catch (IOException e) {
       // Reading the response reports the error.

@@ -217,7 +217,8 @@ public final class Response implements AutoCloseable {
     return Channels.newInputStream(copy.position(0));
   }
 
-  private static ClientError readError(IOException e) {
+  /// Returns the error for a body that could not be read.
+  public static ClientError readError(IOException e) {
     return new ClientError(
         e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()));
   }

@@ -38,7 +38,7 @@ public final class JsonWriter {
   /// for an array.
   ///
   /// @param printer receives some lines at a time, without the last line break
-  public static void print(Object value, String indent, Consumer<String> printer) {
+  public static void print(@Nullable Object value, String indent, Consumer<String> printer) {
     var writer = new JsonWriter(indent, false);
     writer.printer = printer;
     printer.accept(writer.value(value).toString());

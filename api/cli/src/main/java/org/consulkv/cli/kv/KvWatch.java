@@ -26,6 +26,7 @@ import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.RetryDelay;
 import org.consulkv.cli.watch.WatchQuery;
+import org.consulkv.cli.watch.WatchResult;
 import org.consulkv.cli.watch.WatchSpec;
 import org.consulkv.cli.watch.Watcher;
 
@@ -90,7 +91,7 @@ public final class KvWatch extends ClientCommand {
         new WatchSpec("keyprefix", "", "/" + prefix, "", "", List.of(), passing.isOn(), "", "", "");
     Watcher.WatchHandler handler =
         (_, events) -> {
-          apply(JsonObject.objectsOf(events), terminal);
+          apply(events, terminal);
           if (!started) {
             terminal.error(
                 "Watching "
@@ -130,10 +131,10 @@ public final class KvWatch extends ClientCommand {
     delay.pause(backoff.compareTo(MAX_PAUSE) < 0 ? backoff : MAX_PAUSE);
   }
 
-  private void apply(List<JsonObject> events, Terminal terminal) {
+  private void apply(WatchResult events, Terminal terminal) {
     reportedFailure = "";
     Set<String> unconfirmed = new TreeSet<>();
-    for (JsonObject event : events) {
+    events.forEachObject(event -> {
       String key = event.text("Key");
       switch (event.text("Type")) {
         case "reset" -> unconfirmed.addAll(known.keySet());
@@ -148,7 +149,7 @@ public final class KvWatch extends ClientCommand {
         case "sync" -> unconfirmed.forEach(gone -> delete(gone, event.number("Index"), terminal));
         default -> {}
       }
-    }
+    });
   }
 
   /// The index alone is not enough, because a new or restored cluster uses it again.

@@ -1,11 +1,8 @@
 package org.consulkv.cli.watch;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -13,7 +10,6 @@ import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonReader;
 
 /// Follows the stream of changes of a key prefix or a service. The handler receives lists of
 /// events: one group of changes, or the whole state from `reset` to `sync`. After a failure of the
@@ -108,44 +104,101 @@ public final class ChangeWatcher {
     }
   }
 
-  private void follow(Response response) throws IOException {
-    var lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
-    List<JsonObject> events = new ArrayList<>();
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      if (!(JsonReader.read(line.getBytes(StandardCharsets.UTF_8)) instanceof JsonObject event)) {
-        throw new ClientError("malformed event");
-      }
-      switch (event.text("Type")) {
-        case "error" -> throw new ClientError(event.text("Message"));
-        case "reset", "put", "delete", "sync" -> events.add(event);
-        case "result" ->
-            throw new CommandError(
-                "The agent does not support streams of these changes; upgrade it");
-        case "threshold" -> {
-          if (event.isTrue("BelowThreshold")) {
-            client.usage().reportBelowThreshold();
+  private void follow(Response response) throws IOException, InterruptedException {
+    var lines = new Lines(response.body());
+    try (WatchResult line = query.newResult();
+        WatchResult events = query.newResult()) {
+      boolean hasPut = false;
+      while (lines.next(line)) {
+        JsonObject event = parse(line);
+        switch (event.text("Type")) {
+          case "error" -> throw new ClientError(event.text("Message"));
+          case "reset", "put", "delete", "sync" -> {
+            hasPut |= event.text("Type").equals("put");
+            events.write(events.length() == 0 ? '[' : ',');
+            line.open().transferTo(events);
+          }
+          case "result" ->
+              throw new CommandError(
+                  "The agent does not support streams of these changes; upgrade it");
+          case "threshold" -> {
+            if (event.isTrue("BelowThreshold")) {
+              client.usage().reportBelowThreshold();
+            }
+          }
+          default -> {} // heartbeats, and events of later releases
+        }
+        if (event.isTrue("Last") || event.text("Type").equals("sync")) {
+          if (lastId.equals("0") && !hasPut) {
+            response.recordEmpty();
+          }
+          if (!deliver(event.number("Index"), events)) {
+            return;
           }
         }
-        default -> {} // heartbeats, and events of later releases
-      }
-      if (event.isTrue("Last") || event.text("Type").equals("sync")) {
-        if (lastId.equals("0") && events.stream().noneMatch(e -> e.text("Type").equals("put"))) {
-          response.recordEmpty();
+        if (events.length() == 0) {
+          lastId = event.text("ID");
+          retrySeconds = 1;
         }
-        if (!handler.handle(Long.toString(event.number("Index")), List.copyOf(events))) {
-          return;
-        }
-        if (handler.hasFailed()) {
-          throw new ClientError("the handler failed");
-        }
-        events.clear();
-      }
-      if (events.isEmpty()) {
-        lastId = event.text("ID");
-        retrySeconds = 1;
       }
     }
     throw new ClientError("the stream has ended");
+  }
+
+  /// Returns the fields of an event that control the stream.
+  private static JsonObject parse(WatchResult line) throws IOException, InterruptedException {
+    var control = new JsonObject();
+    WatchResult.inTurn(() -> {
+      if (!(line.value() instanceof JsonObject event)) {
+        throw new ClientError("malformed event");
+      }
+      for (String name : List.of("Type", "ID", "Index", "Last", "Message", "BelowThreshold")) {
+        JsonObject _ = control.put(name, event.get(name));
+      }
+    });
+    return control;
+  }
+
+  /// Completes the list of events, and empties it after the handler has read it.
+  private boolean deliver(long index, WatchResult events) throws IOException {
+    events.write(events.length() == 0 ? "[]\n" : "]\n");
+    boolean continues = handler.handle(Long.toString(index), events);
+    if (continues && handler.hasFailed()) {
+      throw new ClientError("the handler failed");
+    }
+    events.clear();
+    return continues;
+  }
+
+  /// Splits a stream into lines of any length.
+  private static final class Lines {
+    private final InputStream in;
+    private final byte[] buffer = new byte[8192];
+    private int start;
+    private int limit;
+
+    Lines(InputStream in) {
+      this.in = in;
+    }
+
+    /// Replaces the content of `line` by the next line, and returns false if there is none.
+    boolean next(WatchResult line) throws IOException {
+      line.clear();
+      while (limit >= 0) {
+        int end = start;
+        while (end < limit && buffer[end] != '\n') {
+          end++;
+        }
+        line.write(buffer, start, end - start);
+        if (end < limit) {
+          start = end + 1;
+          return true;
+        }
+        start = 0;
+        limit = in.read(buffer);
+      }
+      return line.length() > 0;
+    }
   }
 
   private void retryLater(ClientError error) throws InterruptedException {

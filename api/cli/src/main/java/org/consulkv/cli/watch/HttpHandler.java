@@ -1,6 +1,5 @@
 package org.consulkv.cli.watch;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +9,7 @@ import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
-import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
-import org.jspecify.annotations.Nullable;
 
 /// Sends each change to a URL: the value as JSON in the body, and the index in the header
 /// X-Consul-Index. If a request fails, an error is logged and the watch continues.
@@ -51,14 +48,14 @@ public final class HttpHandler implements WatchHandler {
   }
 
   @Override
-  public boolean handle(String cursor, @Nullable Object value) {
+  public boolean handle(String cursor, WatchResult result) {
     Request request =
         client
             .request(method, path)
             .toOtherServer()
             .header("Content-Type", "application/json")
             .header("X-Consul-Index", cursor)
-            .body((JsonWriter.compact(value) + "\n").getBytes(StandardCharsets.UTF_8));
+            .repeatableBody(result::open, result.length());
     headers.forEach((name, values) -> values.forEach(text -> request.header(name, text)));
     AtomicBoolean accepted = new AtomicBoolean();
     Thread sender = Thread.startVirtualThread(() -> accepted.set(send(request)));

@@ -1,16 +1,17 @@
 package org.consulkv.cli.watch;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.base.process.ChildProcesses;
-import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptHandler implements WatchHandler {
   /// The number of bytes of a program's output that are kept.
   private static final int OUTPUT_BYTES = 4096;
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final List<String> command;
   private final Map<String, String> environment;
@@ -85,8 +88,8 @@ public final class ScriptHandler implements WatchHandler {
   }
 
   @Override
-  public boolean handle(String cursor, @Nullable Object value) {
-    String problem = run(cursor, JsonWriter.compact(value) + "\n");
+  public boolean handle(String cursor, WatchResult result) {
+    String problem = run(cursor, result);
     failed = !problem.isEmpty();
     if (!failed) {
       return true;
@@ -95,7 +98,7 @@ public final class ScriptHandler implements WatchHandler {
     return !endsOnFailure;
   }
 
-  private String run(String cursor, String input) {
+  private String run(String cursor, WatchResult input) {
     try {
       ProcessBuilder builder = ChildProcesses.builder(command, environment);
       if (output == null) {
@@ -104,7 +107,7 @@ public final class ScriptHandler implements WatchHandler {
         builder.redirectErrorStream(true);
       }
       builder.environment().put("CONSUL_INDEX", cursor);
-      Process process = builder.start();
+      Process process = start(builder);
       CompletableFuture<Void> read = output == null ? null : collect(process, output);
       feed(process, input);
       int status = process.waitFor();
@@ -120,26 +123,55 @@ public final class ScriptHandler implements WatchHandler {
     }
   }
 
-  private static CompletableFuture<Void> collect(Process process, Consumer<String> output) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    Thread.startVirtualThread(() -> {
-      try (InputStream in = process.getInputStream()) {
-        byte[] start = in.readNBytes(OUTPUT_BYTES);
-        in.transferTo(OutputStream.nullOutputStream());
-        output.accept(new String(start, StandardCharsets.UTF_8));
-      } catch (IOException e) {
-        output.accept("(failed to read its output: " + e.getMessage() + ")");
-      } finally {
-        done.complete(null);
+  /// Waits while there are too many processes, because a watch does not repeat a result.
+  private Process start(ProcessBuilder builder) throws IOException, InterruptedException {
+    for (boolean first = true; ; first = false) {
+      try {
+        return ChildProcesses.start(builder);
+      } catch (ChildProcesses.LimitException e) {
+        if (first) {
+          errors.print("Waiting to execute handler: " + e.getMessage());
+        }
+        RetryDelay.REAL.pause(RETRY);
       }
-    });
-    return done;
+    }
   }
 
-  /// A program may end without reading its input.
-  private static void feed(Process process, String input) {
+  private static CompletableFuture<Void> collect(Process process, Consumer<String> output) {
+    var start =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            super.write(bytes, offset, Math.min(length, OUTPUT_BYTES - count));
+          }
+        };
+    return CompletableFuture.runAsync(
+        () -> {
+          try {
+            boolean _ = ChildProcesses.readOutput(process, start);
+            output.accept(start.toString(StandardCharsets.UTF_8));
+          } catch (IOException | InterruptedException e) {
+            output.accept("(failed to read its output: " + e.getMessage() + ")");
+          }
+        },
+        Thread::startVirtualThread);
+  }
+
+  /// A program may end without reading its input, or never read it. Writing would then block the
+  /// carrier of a virtual thread, so a platform thread does it, and ends when the pipe has taken
+  /// the input.
+  private static void feed(Process process, WatchResult input) {
+    ThreadPool thread = ThreadPool.of("watch-input", 1);
+    try {
+      CompletableFuture.runAsync(() -> write(process, input), thread).join();
+    } finally {
+      thread.shutdown();
+    }
+  }
+
+  private static void write(Process process, WatchResult input) {
     try (OutputStream in = process.getOutputStream()) {
-      in.write(input.getBytes(StandardCharsets.UTF_8));
+      input.open().transferTo(in);
     } catch (IOException e) {
       // The program has closed its input.
     }

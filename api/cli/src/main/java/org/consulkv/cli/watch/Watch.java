@@ -16,10 +16,8 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.flag.GoValues;
-import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
-import org.jspecify.annotations.Nullable;
 
 /// `consul watch`.
 public final class Watch extends ClientCommand {
@@ -126,11 +124,11 @@ public final class Watch extends ClientCommand {
   private WatchHandler warningFirst(WatchHandler handler, Client client, Terminal terminal) {
     return new WatchHandler() {
       @Override
-      public boolean handle(String cursor, @Nullable Object value) {
+      public boolean handle(String cursor, WatchResult result) {
         recordUse(client);
         noteHiddenResults(client, terminal);
         warnAboutUnusedFlags(terminal);
-        return handler.handle(cursor, value);
+        return handler.handle(cursor, result);
       }
 
       @Override
@@ -211,12 +209,12 @@ public final class Watch extends ClientCommand {
     }
     if (changes.isOn()) {
       return (_, events) -> {
-        JsonObject.objectsOf(events).forEach(event -> terminal.print(JsonWriter.compact(event)));
+        events.forEachObject(event -> terminal.print(JsonWriter.compact(event)));
         return true;
       };
     }
-    return (_, value) -> {
-      terminal.print(JsonWriter.indented(value, "    "));
+    return (_, result) -> {
+      JsonWriter.print(result.value(), "    ", terminal::print);
       return false;
     };
   }

@@ -1,14 +1,17 @@
 package org.consulkv.cli.watch;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.json.JsonObject;
-import org.jspecify.annotations.Nullable;
+import org.consulkv.cli.json.JsonReader;
+import org.consulkv.cli.json.JsonWriter;
 
 /// The request of a watch, and the part of its response that is passed to handlers.
 public final class WatchQuery {
@@ -16,15 +19,27 @@ public final class WatchQuery {
 
   private final WatchSpec spec;
   private final String path;
+  private final Path temporaryFiles;
 
-  private WatchQuery(WatchSpec spec, String path) {
+  private WatchQuery(WatchSpec spec, String path, Path temporaryFiles) {
+    this.temporaryFiles = temporaryFiles;
     this.spec = spec;
     this.path = path;
   }
 
   /// @throws CommandError if a required parameter is missing
   public static WatchQuery of(WatchSpec spec) {
-    return new WatchQuery(spec, path(spec));
+    return new WatchQuery(spec, path(spec), TemporaryFile.directory());
+  }
+
+  /// Returns the same query with another directory for large results.
+  public WatchQuery storingIn(Path directory) {
+    return new WatchQuery(spec, path, directory);
+  }
+
+  /// Returns an empty result, which the caller must close.
+  WatchResult newResult() {
+    return new WatchResult(temporaryFiles);
   }
 
   private static String path(WatchSpec spec) {
@@ -119,25 +134,57 @@ public final class WatchQuery {
     return spec.type().equals("event");
   }
 
-  /// Returns the value for handlers, and closes the response.
-  @Nullable Object value(Response response) {
-    boolean kv = isKeys();
-    if (kv && response.status() == NOT_FOUND) {
-      response.close();
-      return null;
-    }
-    if (response.status() != 200) {
+  /// Writes the value for handlers, as one line.
+  void receive(Response response, WatchResult result) throws IOException, InterruptedException {
+    if (isKeys() && response.status() == NOT_FOUND) {
+      result.write("null");
+    } else if (response.status() != 200) {
       throw response.unexpected();
+    } else if (isKeys()) {
+      try (WatchResult pairs = newResult()) {
+        receiveCompact(response, pairs);
+        WatchResult.inTurn(() -> writePairs(pairs, result));
+      }
+    } else {
+      receiveCompact(response, result);
     }
-    Object answer = response.json();
-    if (!kv) {
-      return answer;
+    result.write('\n');
+  }
+
+  /// Copies the body without the white space between its values.
+  private static void receiveCompact(Response response, WatchResult result) throws IOException {
+    byte[] part = new byte[8192];
+    boolean inString = false;
+    boolean escaped = false;
+    InputStream body = response.body();
+    for (int length = body.read(part); length >= 0; length = body.read(part)) {
+      int kept = 0;
+      for (int i = 0; i < length; i++) {
+        byte next = part[i];
+        inString ^= next == '"' && !escaped;
+        escaped = next == '\\' && !escaped;
+        if (inString || next > ' ') {
+          part[kept++] = next;
+        }
+      }
+      result.write(part, 0, kept);
     }
-    List<JsonObject> pairs = new ArrayList<>();
-    for (JsonObject pair : JsonObject.objectsOf(answer)) {
-      pairs.add(complete(pair));
+    if (result.length() <= "null".length()) { // or [] or {}
+      response.recordEmpty();
     }
-    return spec.type().equals("keyprefix") ? pairs : pairs.isEmpty() ? null : pairs.get(0);
+  }
+
+  private void writePairs(WatchResult pairs, WatchResult result) throws IOException {
+    boolean isList = spec.type().equals("keyprefix");
+    JsonReader.Elements elements = JsonReader.elements(pairs.open());
+    while (elements.hasNext() && (isList || result.length() == 0)) {
+      if (elements.next() instanceof JsonObject pair) {
+        result.write(!isList ? "" : result.length() == 0 ? "[" : ",");
+        result.write(JsonWriter.compact(complete(pair)));
+      }
+    }
+    boolean isEmpty = result.length() == 0;
+    result.write(isList ? (isEmpty ? "[]" : "]") : (isEmpty ? "null" : ""));
   }
 
   /// Adds the fields that the API omits, in the order that Consul's handlers receive.

@@ -1,13 +1,17 @@
 package org.consulkv.cli.watch;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +29,10 @@ public final class Watcher {
   private final RetryDelay pause;
   private final ErrorOutput errors;
   private String cursor = "";
-  private @Nullable String last;
+
+  /// The digest of the last value that the handler has received.
+  private byte[] last = {};
+
   private int failures;
   private boolean started;
 
@@ -52,36 +59,51 @@ public final class Watcher {
         failures = 0;
       } catch (ClientError e) {
         retryLater(e);
+      } catch (JsonError e) {
+        retryLater(new ClientError(e.text()));
+      } catch (IOException e) {
+        retryLater(Response.readError(e));
       }
     }
   }
 
-  private boolean poll() {
-    Response response = query.request(client, cursor).send();
+  private boolean poll() throws IOException, InterruptedException {
     String previous = cursor;
-    String current = query.cursor(response);
-    Object value = query.value(response);
-    boolean wentBack =
-        query.isOrdered()
-            && Long.compareUnsigned(Response.parseIndex(current), Response.parseIndex(previous))
-                < 0;
-    cursor = wentBack ? "" : current;
-    if (query.isEvents()) {
-      if (current.equals(previous) && !previous.isEmpty()) {
-        return true;
+    String current;
+    try (WatchResult result = query.newResult()) {
+      try (Response response = query.request(client, cursor).send()) {
+        current = query.cursor(response);
+        query.receive(response, result);
       }
-      List<?> unseen = UnseenEvents.after(previous, value);
-      boolean first = !started;
-      started = true;
-      return (unseen.isEmpty() && !first) || handler.handle(current, unseen);
+      boolean wentBack =
+          query.isOrdered()
+              && Long.compareUnsigned(Response.parseIndex(current), Response.parseIndex(previous))
+                  < 0;
+      cursor = wentBack ? "" : current;
+      boolean isNew = query.isEvents() ? selectUnseen(result, previous) : recordIfChanged(result);
+      return !isNew || handler.handle(current, result);
     }
-    // Also with an unchanged index, which has another result in another cluster.
-    String text = JsonWriter.compact(value);
-    if (text.equals(last)) {
-      return true;
+  }
+
+  /// Compares also if the index is unchanged, which has another result in another cluster.
+  private boolean recordIfChanged(WatchResult result) throws IOException {
+    byte[] before = last;
+    last = result.digest();
+    return !Arrays.equals(before, last);
+  }
+
+  /// Removes the events that the handler has seen, and returns whether to call it. An agent keeps
+  /// only 256 events, each of which fits into a packet.
+  private boolean selectUnseen(WatchResult result, String previous) throws IOException {
+    if (cursor.equals(previous) && !previous.isEmpty()) {
+      return false;
     }
-    last = text;
-    return handler.handle(current, value);
+    List<?> unseen = UnseenEvents.after(previous, JsonReader.read(result.open().readAllBytes()));
+    result.clear();
+    result.write(JsonWriter.compact(unseen) + "\n");
+    boolean first = !started;
+    started = true;
+    return first || !unseen.isEmpty();
   }
 
   private void retryLater(ClientError error) throws InterruptedException {
@@ -105,9 +127,9 @@ public final class Watcher {
   /// Called for each change, one at a time.
   public interface WatchHandler {
     /// @param cursor the index of the response, or its hash for hash-based blocking queries
-    /// @param value the value, as returned by [org.consulkv.cli.json.JsonReader]
+    /// @param result one line of JSON; valid until this method returns
     /// @return whether to continue the watch
-    boolean handle(String cursor, @Nullable Object value);
+    boolean handle(String cursor, WatchResult result);
 
     /// Whether the last call failed to pass its value on.
     default boolean hasFailed() {

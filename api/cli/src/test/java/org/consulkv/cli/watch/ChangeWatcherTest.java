@@ -48,7 +48,8 @@ class ChangeWatcherTest {
         .on(STREAM, 200, FIRST + "\n" + LAST + "\n", NDJSON);
     List<String> seen = new ArrayList<>();
 
-    watch((index, events) -> seen.add(index + JsonWriter.compact(events)) && seen.size() < 2);
+    watch(
+        (index, events) -> seen.add(index + JsonWriter.compact(events.value())) && seen.size() < 2);
 
     assertThat(seen)
         .containsExactly("5[" + RESET + "," + SYNC + "]", "7[" + FIRST + "," + LAST + "]");

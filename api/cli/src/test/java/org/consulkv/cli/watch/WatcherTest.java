@@ -3,6 +3,8 @@ package org.consulkv.cli.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,7 +125,7 @@ class WatcherTest {
     int[] left = {calls};
     WatchHandler handler =
         (index, value) -> {
-          String json = JsonWriter.compact(value);
+          String json = JsonWriter.compact(value.value());
           int start = json.indexOf("\"Value\":\"") + 9;
           seen.add(index + " " + json.substring(start, json.indexOf('"', start)));
           left[0]--;
@@ -143,7 +145,9 @@ class WatcherTest {
   }
 
   @Test
-  void sendsChangesToAUrl() {
+  void sendsChangesToAUrl(@TempDir Path folder) throws IOException {
+    var result = new WatchResult(folder);
+    result.write("null\n");
     agent.on("POST /hook?x=1", 200, "");
     new HttpHandler(
             "http://" + agent.address() + "/hook?x=1",
@@ -152,10 +156,43 @@ class WatcherTest {
             true,
             Duration.ofSeconds(10),
             seen::add)
-        .handle("7", null);
+        .handle("7", result);
     assertThat(agent.requests()).containsExactly("POST /hook?x=1 null\n");
     assertThat(agent.lastHead()).contains("X-Consul-Index: 7\r\n").contains("X-Team: a\r\n");
     assertThat(seen).isEmpty();
+  }
+
+  @Test
+  void removesOnlyTheWhiteSpaceBetweenValues() throws InterruptedException {
+    String pretty = "{\n  \"a \\\" b\\\\\": [\n    \"\u00e4 c\"\n  ]\n}\n";
+    agent.on("GET /v1/catalog/services", 200, pretty, "X-Consul-Index: 5");
+
+    watch(
+        new WatchSpec("services", "", "", "", "", List.of(), false, "", "", ""),
+        (_, result) -> !seen.add(text(result)));
+
+    assertThat(seen).containsExactly("{\"a \\\" b\\\\\":[\"\u00e4 c\"]}\n");
+  }
+
+  @Test
+  void comparesAndPassesResultsThatAreInAFile() throws InterruptedException {
+    String value = "A".repeat(300_000);
+    agent
+        .on("GET /v1/kv/w", 200, entry("A" + value, 5), "X-Consul-Index: 5")
+        .on("GET /v1/kv/w?index=5", 200, entry("A" + value, 5), "X-Consul-Index: 6")
+        .on("GET /v1/kv/w?index=6", 200, entry("B" + value, 5), "X-Consul-Index: 7");
+
+    watch(2);
+
+    assertThat(seen).containsExactly("5 A" + value, "7 B" + value);
+  }
+
+  private static String text(WatchResult result) {
+    try {
+      return new String(result.open().readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -176,7 +213,7 @@ class WatcherTest {
     watch(
         events,
         (cursor, value) -> {
-          seen.add(cursor + " " + JsonWriter.compact(value));
+          seen.add(cursor + " " + JsonWriter.compact(value.value()));
           left[0]--;
           return left[0] > 0;
         });
@@ -197,7 +234,7 @@ class WatcherTest {
     watch(
         service,
         (cursor, value) -> {
-          seen.add(cursor + " " + JsonWriter.compact(value));
+          seen.add(cursor + " " + JsonWriter.compact(value.value()));
           return seen.size() < 2;
         });
     assertThat(seen).containsExactly("ff {\"Port\":1}", "0a {\"Port\":2}");
