@@ -136,7 +136,7 @@ final class Http2Input extends ChannelDuplexHandler {
             && (lastHeadWasLong || blockBytes + length > HttpLimits.SHORT_HEAD_BYTES);
     if (isLong && !hasTurn && !waitsForTurn) {
       waitsForTurn = true;
-      LongHeads.await(channel, this::resumeInTurn);
+      LongHeads.await(channel, blockBytes > 0, this::resumeInTurn);
     }
     hasTurn &= !isLong;
     return !waitsForTurn;

@@ -5,9 +5,9 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.text.AddressFormat;
@@ -38,7 +38,7 @@ final class LongHeads {
   private final EventLoop loop;
 
   /// The steps of each address, in the order of their turns. A connection has at most one.
-  private final SequencedMap<CallerId, Queue<Runnable>> waiting = new LinkedHashMap<>();
+  private final SequencedMap<CallerId, Deque<Runnable>> waiting = new LinkedHashMap<>();
 
   private boolean scheduled;
 
@@ -47,7 +47,10 @@ final class LongHeads {
   }
 
   /// Runs a step of a connection in a later round of its event loop.
-  static void await(Channel socket, Runnable step) {
+  ///
+  /// @param continues whether the head has had a turn. It then precedes the other heads of its
+  ///   address, so that they do not all grow in memory together
+  static void await(Channel socket, boolean continues, Runnable step) {
     LongHeads heads = OF_LOOP.getIfExists();
     if (heads == null || !heads.loop.equals(socket.eventLoop())) {
       heads = new LongHeads(socket.eventLoop());
@@ -57,11 +60,16 @@ final class LongHeads {
         socket.remoteAddress() instanceof InetSocketAddress client
             ? AddressFormat.ip(client.getAddress())
             : "";
-    heads.add(CallerId.ofAddress(ip), step);
+    heads.add(CallerId.ofAddress(ip), continues, step);
   }
 
-  void add(CallerId address, Runnable step) {
-    waiting.computeIfAbsent(address, _ -> new ArrayDeque<>()).add(step);
+  void add(CallerId address, boolean continues, Runnable step) {
+    Deque<Runnable> steps = waiting.computeIfAbsent(address, _ -> new ArrayDeque<>());
+    if (continues) {
+      steps.addFirst(step);
+    } else {
+      steps.addLast(step);
+    }
     if (!scheduled) {
       schedule(0);
     }
@@ -73,7 +81,7 @@ final class LongHeads {
   }
 
   private void runNext() {
-    Map.Entry<CallerId, Queue<Runnable>> next = waiting.pollFirstEntry();
+    Map.Entry<CallerId, Deque<Runnable>> next = waiting.pollFirstEntry();
     if (next == null) {
       scheduled = false;
       return;

@@ -31,6 +31,9 @@ final class RequestDecoder extends StrictRequestDecoder {
   private boolean waitsForTurn;
   private boolean hasTurn;
 
+  /// Whether the incomplete head has had a turn.
+  private boolean hadTurn;
+
   /// Whether the buffer starts with a long, incomplete line of a chunked body. Netty searches it
   /// again after each read.
   private boolean inLongLine;
@@ -126,7 +129,7 @@ final class RequestDecoder extends StrictRequestDecoder {
     mayBeHttp2 = false;
     if (!hasTurn && connection.takesRequests() && isLong(in)) {
       waitsForTurn = true;
-      LongHeads.await(context.channel(), this::takeTurn);
+      LongHeads.await(context.channel(), hadTurn, this::takeTurn);
     }
     if (!connection.takesRequests()) {
       behind = true;
@@ -137,6 +140,7 @@ final class RequestDecoder extends StrictRequestDecoder {
     int before = in.readableBytes();
     super.decode(context, in, out);
     hasTurn &= out.isEmpty();
+    hadTurn = hasTurn || (hadTurn && out.isEmpty());
     inLongLine = out.isEmpty() && in.readableBytes() > HttpLimits.SHORT_HEAD_BYTES;
     if (!connection.readsBody()) {
       headBytes += before - in.readableBytes();

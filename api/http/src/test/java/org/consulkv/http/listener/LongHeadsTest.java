@@ -116,6 +116,7 @@ class LongHeadsTest {
     for (String client : List.of("10.0.0.1", "10.0.0.1", "10.0.0.1", "10.0.0.2")) {
       heads.add(
           CallerId.ofAddress(client),
+          false,
           () -> {
             opened.add(client);
             channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
@@ -127,6 +128,20 @@ class LongHeadsTest {
     channel.advanceTimeBy(3, TimeUnit.MILLISECONDS);
     channel.runPendingTasks();
     assertThat(opened).containsExactly("10.0.0.1", "10.0.0.2");
+  }
+
+  @Test
+  void finishesOneHeadOfAnAddressBeforeItBeginsTheNext() {
+    var channel = new EmbeddedChannel();
+    channel.freezeTime();
+    var heads = new LongHeads(channel.eventLoop());
+    CallerId client = CallerId.ofAddress("10.0.0.1");
+    heads.add(client, false, () -> opened.add("new"));
+    heads.add(client, true, () -> opened.add("begun"));
+
+    channel.runPendingTasks();
+
+    assertThat(opened).startsWith("begun");
   }
 
   private RawClient connect() throws IOException {
