@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -134,6 +135,20 @@ class ServerWithoutDataTest {
       try (var empty = emptyServer(joining(second))) {
         Await.until(() -> empty.get("/v1/kv/a?stale&raw").equals("200 1"));
         assertThat(lookUp(empty, "web")).containsExactly("10.0.0.1");
+      }
+    }
+  }
+
+  @Test
+  void acceptsTheInitialManagementTokenFromTheFirstMomentOfItsCluster() throws IOException {
+    String settings =
+        ACL + "server = true bootstrap_expect = 2 performance { rpc_hold_timeout = \"60s\" }";
+    try (var first = agent("first", settings)) {
+      var write =
+          CompletableFuture.supplyAsync(
+              () -> first.put("/v1/kv/a?token=root", "1"), Thread::startVirtualThread);
+      try (var _ = agent("second", settings + joining(first))) {
+        assertThat(write.join()).isEqualTo("200 true");
       }
     }
   }

@@ -90,7 +90,21 @@ public final class ServerTokens implements TokenSource {
   @Override
   public CompletableFuture<Void> load(String secret) {
     OtherServers remote = remote();
-    return remote == null ? resolver.load(reads.uncheckedSnapshot(), secret) : remote.ask(secret);
+    if (remote != null) {
+      return remote.ask(secret);
+    }
+    return isAboutToExist(secret)
+        ? creation(secret)
+        : resolver.load(reads.uncheckedSnapshot(), secret);
+  }
+
+  private boolean isAboutToExist(String secret) {
+    return resolver.isAboutToExist(reads.uncheckedSnapshot(), secret);
+  }
+
+  /// The first requests of a new cluster arrive together with its first leader.
+  private CompletableFuture<Void> creation(String secret) {
+    return reads.awaitLeaderDuty(state -> !resolver.isAboutToExist(state, secret));
   }
 
   /// Completes when [#resolve] knows the token as the leader does. Bypasses the cache of the
@@ -98,8 +112,7 @@ public final class ServerTokens implements TokenSource {
   public CompletableFuture<Void> catchUp(String secret) {
     return reads
         .barrier(Consistency.DEFAULT)
-        .thenCompose(
-            _ -> usesPrimary() ? resolver.reload(secret) : CompletableFuture.completedFuture(null));
+        .thenCompose(_ -> usesPrimary() ? resolver.reload(secret) : creation(secret));
   }
 
   /// A server caches only responses of other datacenters, whose tokens it may not know.
@@ -115,6 +128,9 @@ public final class ServerTokens implements TokenSource {
     }
     if (usesPrimary()) {
       return Optional.of(resolver.reload(secret));
+    }
+    if (isAboutToExist(secret)) {
+      return Optional.of(creation(secret));
     }
     return leads.getAsBoolean()
         ? Optional.empty()

@@ -2,6 +2,7 @@ package org.consulkv.server.engine.log;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.limits.caller.CallerId;
@@ -101,6 +102,20 @@ public final class ReadBarrier implements ReplicaStatus {
     return leaderWait.call(
         CallerId.SYSTEM,
         () -> attempt(isTooSick(), () -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
+  }
+
+  /// Completes when a change that a new leader makes by itself has been applied here, or after
+  /// `rpc_hold_timeout`. Never fails.
+  public CompletableFuture<Void> awaitLeaderDuty(Predicate<Snapshot> isDone) {
+    return leaderWait
+        .call(
+            CallerId.SYSTEM,
+            () ->
+                isDone.test(store.snapshot())
+                    ? COMPLETED
+                    : CompletableFuture.failedFuture(
+                        new LogException(LogException.Reason.NO_LEADER, "the leader is starting")))
+        .exceptionally(_ -> null);
   }
 
   @Override

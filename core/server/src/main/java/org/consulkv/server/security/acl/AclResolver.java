@@ -175,6 +175,16 @@ public final class AclResolver {
     return resolved;
   }
 
+  /// Whether this is the secret of `acl.tokens.initial_management`, and the leader has yet to
+  /// create its token.
+  public boolean isAboutToExist(Snapshot snapshot, String secret) {
+    return settings.enabled()
+        && settings.secondary().isEmpty()
+        && !secret.isEmpty()
+        && secret.equals(settings.initialManagement())
+        && AclQueries.tokenBySecret(snapshot, WatchSet.NONE, secret).value().isEmpty();
+  }
+
   public boolean isEnabled() {
     return settings.enabled();
   }
