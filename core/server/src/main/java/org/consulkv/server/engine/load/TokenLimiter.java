@@ -32,6 +32,13 @@ public final class TokenLimiter {
   private static final int RESERVE_SECONDS = 10;
 
   private static final int FREE_RENEWALS_PER_TTL = 4;
+
+  /// The caller chooses the TTL and the number of its keys, so neither may lift the limit.
+  private static final long MIN_RENEWAL_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// All free renewals of a token, as a multiple of its rate.
+  private static final int RENEWALS_FACTOR = 10;
+
   private static final long MAX_RENEWAL_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Supplier<Snapshot> state;
@@ -46,6 +53,7 @@ public final class TokenLimiter {
     private final TokenLimit limit;
     private final TokenBucket requests;
     private final TokenBucket reserve;
+    private final TokenBucket renewals;
 
     /// When the next renewal of each key is free.
     private final Map<Key, Long> renewalsDueNanos = new HashMap<>();
@@ -55,9 +63,14 @@ public final class TokenLimiter {
     Bucket(TokenLimit limit) {
       this.limit = limit;
       int rate = limit.rate();
-      int capacity = Math.clamp((long) rate * RESERVE_SECONDS, 0, Integer.MAX_VALUE);
+      int renewalRate = times(rate, RENEWALS_FACTOR);
       requests = new TokenBucket(rate, rate, clock.nanos());
-      reserve = new TokenBucket(rate, capacity, clock.nanos());
+      reserve = new TokenBucket(rate, times(rate, RESERVE_SECONDS), clock.nanos());
+      renewals = new TokenBucket(renewalRate, times(renewalRate, RESERVE_SECONDS), clock.nanos());
+    }
+
+    private static int times(int rate, int factor) {
+      return Math.clamp((long) rate * factor, 0, Integer.MAX_VALUE);
     }
 
     synchronized boolean tryRequest() {
@@ -79,10 +92,13 @@ public final class TokenLimiter {
         renewalsDueNanos.values().removeIf(due -> due - now <= 0);
         sizeAfterCleaning = renewalsDueNanos.size();
       }
-      if (ttl.isZero() || renewalsDueNanos.getOrDefault(key, now) - now > 0) {
+      if (ttl.isZero()
+          || renewalsDueNanos.getOrDefault(key, now) - now > 0
+          || !renewals.tryTake(now)) {
         return false;
       }
-      renewalsDueNanos.put(key, now + ttl.toNanos() / FREE_RENEWALS_PER_TTL);
+      renewalsDueNanos.put(
+          key, now + Math.max(MIN_RENEWAL_INTERVAL_NANOS, ttl.toNanos() / FREE_RENEWALS_PER_TTL));
       return true;
     }
 
@@ -128,8 +144,8 @@ public final class TokenLimiter {
     }
   }
 
-  /// Counts the renewal of a key, which is a log entry. A few in each TTL are free, so that no key
-  /// expires because of a limit. Further ones use the reserve.
+  /// Counts the renewal of a key, which is a log entry. A few in each TTL are free, up to a
+  /// multiple of the token's rate, so that its keys outlast a limit. Further ones use the reserve.
   ///
   /// @param ttl that of the stored key; zero if it has none
   /// @return how long the renewal has to wait for the reserve

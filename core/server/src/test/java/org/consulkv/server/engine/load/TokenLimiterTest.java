@@ -190,6 +190,33 @@ class TokenLimiterTest {
   }
 
   @Test
+  void limitsTheFreeRenewalsOfManyKeys() {
+    limit(greedy, 1);
+
+    long free =
+        IntStream.range(0, 1_000)
+            .takeWhile(i -> limiter.admitRenewal(greedy, Key.of("k" + i), TTL).isZero())
+            .count();
+
+    assertThat(free).isEqualTo(10L * RESERVE + RESERVE);
+  }
+
+  @Test
+  void limitsTheFreeRenewalsOfAShortTtl() {
+    limit(greedy, 1);
+
+    long free =
+        IntStream.range(0, 50)
+            .takeWhile(_ -> {
+              node.time.advance(Duration.ofMillis(10));
+              return limiter.admitRenewal(greedy, KEY, Duration.ofMillis(20)).isZero();
+            })
+            .count();
+
+    assertThat(free).isEqualTo(1 + RESERVE);
+  }
+
+  @Test
   void delaysARenewalThatExceedsTheReserve() {
     putKey(TTL);
     limit(greedy, 1);
