@@ -405,14 +405,20 @@ public final class LocalState implements CheckListener {
 
   /// Records that a step is about to be sent.
   ///
-  /// @return false if it must be left out, because one of its items no longer needs a change. That
-  ///   has requested another round
+  /// @return false if it must be left out, because one of its services or checks no longer needs a
+  ///   change. That has requested another round
   public synchronized boolean beginSending(SyncStep step) {
-    if (step.covers().keySet().stream().anyMatch(item -> unsynced.version(item) == null)) {
+    if (step.covers().keySet().stream()
+        .anyMatch(item -> !(item instanceof OfNode) && unsynced.version(item) == null)) {
       return false;
     }
     step.covers().keySet().forEach(unsynced::markSent);
     return true;
+  }
+
+  /// Records that an earlier process may have written the present services and checks.
+  synchronized void markRestored() {
+    unsynced.markAllSent();
   }
 
   /// Marks the items of a step as synced, after the catalog was changed.

@@ -392,6 +392,7 @@ public final class Registrations {
       definitionReload.restore(savedState, definitions, files);
     }
     savedState = SavedState.NONE;
+    state.markRestored();
   }
 
   /// Applies a new configuration and removes what it no longer defines. Without a data directory,

@@ -41,6 +41,11 @@ final class UnsyncedItems {
     unsent.remove(item);
   }
 
+  /// Records that the catalog may have all present items.
+  void markAllSent() {
+    unsent.clear();
+  }
+
   /// Adds an item that was removed locally.
   ///
   /// @param owner the name of the service that it belonged to; empty for the node

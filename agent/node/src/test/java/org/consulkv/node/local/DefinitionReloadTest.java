@@ -14,6 +14,7 @@ import org.consulkv.checks.CheckStatus;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,17 @@ class DefinitionReloadTest {
   void removesWhatItNoLongerDefines() {
     agent.registrations.reload(services(WEB));
     assertThat(agent.catalogIds()).containsExactly("web", "service:web");
+  }
+
+  @Test
+  void writesTheRemovalOfAServiceThatOnlyAnEarlierProcessHasWritten() {
+    var restarted = new SimulatedAgent();
+    restarted.registrations.restore(services(WEB), restarted.time);
+
+    restarted.registrations.deregisterService("web");
+
+    assertThat(restarted.state.steps())
+        .anyMatch(step -> step.command() instanceof CatalogCommand.Deregister);
   }
 
   @Test
