@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -39,6 +41,10 @@ import org.consulkv.state.txn.TxnOutcome;
 public record MoveChecks(String formerNode, String node) implements Action<Void> {
   private static final int BATCH_KEYS = 32;
 
+  /// Any agent can ask for a scan, so scans get one thread. The limit on the running calls of a
+  /// connection bounds the queue.
+  private static final Executor SCANS = WorkerThreads.of("move-checks", 1);
+
   @Override
   public void validate() {
     if (formerNode.isEmpty() || node.isEmpty() || FoldedName.same(formerNode, node)) {
@@ -64,13 +70,12 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
   @Override
   public CompletableFuture<Void> run(Context context) {
     return CompletableFuture.completedFuture(Bytes.EMPTY)
-        .thenComposeAsync(start -> move(context, start), Thread::startVirtualThread);
+        .thenComposeAsync(start -> move(context, start), SCANS);
   }
 
   /// @param from the encoded key at which to continue
   private CompletableFuture<Void> move(Context context, Bytes from) {
-    Snapshot state = context.store().snapshot();
-    List<BoundKey> batch = nextBatch(state, from);
+    List<BoundKey> batch = nextBatch(context.store().snapshot(), from);
     if (batch.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -81,6 +86,11 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
         .ifPresent(denial -> {
           throw caller.denied(denial);
         });
+    // The scan may have taken long, and the index of a key does not cover its binding.
+    Snapshot state = context.store().snapshot();
+    if (!batch.stream().allMatch(row -> isCurrent(state, row))) {
+      throw changedMeanwhile();
+    }
     // Registering the id under the new name removes the former node.
     if (!hasId(state, node)) {
       throw new ApiException(ErrorKind.REFUSED, "the new name is not in the catalog yet");
@@ -94,11 +104,19 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
         .thenComposeAsync(
             outcome -> {
               if (!(outcome instanceof TxnOutcome.Committed)) {
-                throw new ApiException(ErrorKind.CONFLICT, "a key was written meanwhile");
+                throw changedMeanwhile();
               }
               return move(context, batch.getLast().key().encoded());
             },
-            Thread::startVirtualThread);
+            SCANS);
+  }
+
+  private static boolean isCurrent(Snapshot state, BoundKey row) {
+    return state.first(BindingTables.ID, row.key(), WatchSet.NONE).filter(row::equals).isPresent();
+  }
+
+  private static ApiException changedMeanwhile() {
+    return new ApiException(ErrorKind.CONFLICT, "a key was written meanwhile");
   }
 
   private static boolean hasId(Snapshot state, String name) {
