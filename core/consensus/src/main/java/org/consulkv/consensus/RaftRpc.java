@@ -81,10 +81,11 @@ final class RaftRpc implements AutoCloseable {
         config.observer());
   }
 
-  /// The methods that other agents can call on this server.
   RatisThreads threads() {
     return threads;
   }
+
+  /// The methods that other agents can call on this server.
 
   RpcMethods methods() {
     return methods;

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 /// read responses. The handler before it converts between [CallMessage]s and bytes.
 ///
 /// Responses count against [CallMemory], and so do the requests to all methods that client agents
-/// may call. The role of the caller does not matter for this: without `verify_incoming`, every
-/// caller has that of a server. The calls of a verified client agent also take turns with the other
+/// may call. Only a certificate exempts the requests of a server: without `verify_incoming`, every
+/// caller has that role. The calls of a verified client agent also take turns with the other
 /// connections of the event loop, which include those of Raft.
 ///
 /// An anonymous caller gets one call per connection, so its next call presents the certificate that
@@ -171,8 +171,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     }
     if (methods.permits(caller, method)) {
       // The request is held in its encoded and its decoded form. Raft has limits of its own.
-      long bytes =
-          methods.permits(CallerRole.AGENT, method) ? CALL_BYTES + 2L * request.length() : 0;
+      boolean counts = methods.permits(CallerRole.AGENT, method) && !isProvenServer();
+      long bytes = counts ? CALL_BYTES + 2L * request.length() : 0;
       admit(context, call, new Request(method, request, bytes));
     } else {
       if (caller == CallerRole.AGENT && !refusalLogged && methods.handler(method).isPresent()) {
@@ -185,6 +185,12 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       fail(context, call, refusal(methods, caller, method));
     }
     stopIfAnonymousAndDone(context);
+  }
+
+  /// Such a caller limits the requests that it forwards by client. Counting them here as those of
+  /// one caller would let a noisy client displace the sessions of the others.
+  private boolean isProvenServer() {
+    return caller == CallerRole.SERVER && !peer.certificate().isEmpty();
   }
 
   /// The error for a call that the caller's role does not permit. Another server may accept it.
