@@ -42,7 +42,7 @@ public final class WatchResult extends OutputStream {
   private @Nullable FileChannel file;
   private long fileBytes;
 
-  /// Whether no file can be created, as in a read-only container.
+  /// Whether the file cannot be written, as in a read-only container or on a full disk.
   private boolean staysInMemory;
 
   /// Parses results that have arrived completely.
@@ -86,18 +86,19 @@ public final class WatchResult extends OutputStream {
     }
   }
 
-  private void moveToFile() throws IOException {
+  private void moveToFile() {
+    byte[] all = end.toByteArray();
+    ByteBuffer bytes = ByteBuffer.wrap(all);
     try {
       file = file == null ? TemporaryFile.open(directory) : file;
+      while (bytes.hasRemaining()) {
+        fileBytes += file.write(bytes);
+      }
     } catch (IOException _) {
       staysInMemory = true;
-      return;
-    }
-    ByteBuffer bytes = ByteBuffer.wrap(end.toByteArray());
-    while (bytes.hasRemaining()) {
-      fileBytes += file.write(bytes);
     }
     end.reset();
+    end.write(all, bytes.position(), bytes.remaining());
   }
 
   long length() {
@@ -148,6 +149,7 @@ public final class WatchResult extends OutputStream {
   void clear() throws IOException {
     FileChannel open = file;
     file = null;
+    staysInMemory = false;
     fileBytes = 0;
     end.reset();
     if (open != null) {
