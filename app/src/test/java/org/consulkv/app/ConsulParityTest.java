@@ -140,14 +140,14 @@ class ConsulParityTest {
       textBlock =
           """
           200 true       | http | {'Name':'a','Hosts':['*.a.test','a.test:80','*']},{'Name':'b','Hosts':['b']} |
-          unique         | http | {'Name':'a','Hosts':['a.test','a.test']} |
-          unique         | http | {'Name':'a','Hosts':['a.test']},{'Name':'b','Hosts':['A.test']} |
+          appears twice  | http | {'Name':'a','Hosts':['a.test','a.test']} |
+          appears twice  | http | {'Name':'a','Hosts':['a.test']},{'Name':'b','Hosts':['A.test']} |
           neither hosts  | tcp  | {'Name':'db','Hosts':['a.test']} |
           takes no hosts | http | {'Name':'*','Hosts':['a.test']} |
-          valid DNS name | http | {'Name':'a','Hosts':['a.*.test']} |
-          valid DNS name | http | {'Name':'a','Hosts':['a..test']} |
-          valid DNS name | http | {'Name':'a','Hosts':['']} |
-          TLS is enabled | http | {'Name':'a','Hosts':['*']} | 'Enabled':true
+          is no DNS name | http | {'Name':'a','Hosts':['a.*.test']} |
+          is no DNS name | http | {'Name':'a','Hosts':['a..test']} |
+          is no DNS name | http | {'Name':'a','Hosts':['']} |
+          turn off TLS   | http | {'Name':'a','Hosts':['*']} | 'Enabled':true
           TLS_AUTO       | http | {'Name':'a'} | 'TLSMinVersion':'1.2'
           not be above   | http | {'Name':'a'} | 'TLSMinVersion':'TLSv1_3','TLSMaxVersion':'TLSv1_2'
           """)

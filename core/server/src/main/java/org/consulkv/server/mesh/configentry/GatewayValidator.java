@@ -68,7 +68,11 @@ final class GatewayValidator {
         host(host, hasTls);
         refuseUnless(
             allHosts.add(host),
-            "Hosts must be unique within a listener: " + Quoting.go(host) + " on port " + port);
+            "the host "
+                + Quoting.go(host)
+                + " appears twice on port "
+                + port
+                + "; list it only once");
       }
     }
   }
@@ -76,14 +80,13 @@ final class GatewayValidator {
   /// With TLS, the hosts become names in the gateway's certificate, which cannot have a bare `*`.
   private static void host(String host, boolean hasTls) {
     if (host.equals(ANY)) {
-      refuseUnless(!hasTls, "Host '*' is not allowed when TLS is enabled");
+      refuseUnless(
+          !hasTls, "no certificate can cover the host \"*\": name the hosts, or turn off TLS");
       return;
     }
     refuseUnless(
         host.length() <= MAX_HOST_LENGTH && HOST.matcher(host).matches(),
-        "Host "
-            + Quoting.go(host)
-            + " must be a valid DNS name, with a wildcard only as its first label");
+        "Host " + Quoting.go(host) + " is no DNS name; a wildcard can only be its first label");
   }
 
   private static boolean isEnabled(Fields tls) {
