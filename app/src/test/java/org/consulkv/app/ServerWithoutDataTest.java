@@ -85,10 +85,13 @@ class ServerWithoutDataTest {
 
   @Test
   void answersNoReadAndExportsNothingBeforeItsClusterHasFormed() throws IOException {
-    try (var server = emptyServer("");
+    try (var server = emptyServer(TestAgent.TELEMETRY);
         var client = agent("client", joining(server))) {
       Await.until(() -> client.get("/v1/status/leader").equals("200 \"\""));
 
+      assertThat(server.get("/v1/agent/metrics?format=prometheus"))
+          .contains("\nconsul_raft_term")
+          .doesNotContain("\nconsul_state_nodes", "\nconsul_state_kv_entries");
       for (TestAgent agent : List.of(server, client)) {
         assertThat(agent.get("/v1/kv/?recurse&stale")).isEqualTo(NO_LEADER);
         assertThat(claims(agent)).isEmpty();

@@ -27,8 +27,7 @@ final class ServerHealthGauges {
   static void register(
       Metrics metrics, Server server, ClusterMembership cluster, AgentConfig config) {
     String datacenter = config.node().datacenter();
-    StateGauges.register(
-        metrics, server.reads()::uncheckedSnapshot, server.store().digests(), datacenter);
+    StateGauges.register(metrics, server, datacenter);
     HealthThresholds thresholds = server.config().thresholds();
     metrics.gauge(
         GaugeMetric.HEALTH_BELOW_THRESHOLD,
@@ -50,7 +49,7 @@ final class ServerHealthGauges {
     metrics.gauge(GaugeMetric.RAFT_PEERS, () -> server.status().peers().size());
     metrics.gauge(GaugeMetric.MEMBERS_SERVERS, () -> server.status().peers().size());
     metrics.gauge(GaugeMetric.MEMBERS_CLIENTS, cluster::clients);
-    metrics.gauge(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
+
     metrics.gauge(GaugeMetric.STATE_STORE_BYTES, () -> server.capacity().used());
     metrics.gauge(GaugeMetric.STATE_STORE_CAPACITY_BYTES, () -> server.capacity().known());
     metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.capabilities().sessions().timed());

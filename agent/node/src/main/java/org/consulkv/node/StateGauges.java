@@ -6,7 +6,9 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.server.Server;
 import org.consulkv.server.discovery.overview.Usage;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Table;
 import org.consulkv.state.catalog.CatalogDigests;
@@ -17,8 +19,8 @@ import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
-/// The numbers of nodes, services and configuration entries, under Consul's names. They are only
-/// counted after a change.
+/// The numbers of keys, nodes, services and configuration entries, under Consul's names. They are
+/// only counted after a change.
 ///
 /// Threading: for one reader of the metrics at a time.
 final class StateGauges {
@@ -42,28 +44,42 @@ final class StateGauges {
           "mesh",
           "service-intentions");
 
-  private StateGauges() {}
+  private final Metrics metrics;
+  private final ReplicaStatus replica;
 
-  static void register(
-      Metrics metrics, Supplier<Snapshot> state, CatalogDigests digests, String datacenter) {
+  private StateGauges(Metrics metrics, ReplicaStatus replica) {
+    this.metrics = metrics;
+    this.replica = replica;
+  }
+
+  /// A server without a valid state omits the gauge, because a zero would look like lost data.
+  private void add(GaugeMetric metric, DoubleSupplier value, String... labels) {
+    metrics.gauge(metric, () -> replica.hasValidState() ? value.getAsDouble() : Double.NaN, labels);
+  }
+
+  static void register(Metrics metrics, Server server, String datacenter) {
+    Supplier<Snapshot> state = server.reads()::uncheckedSnapshot;
+    CatalogDigests digests = server.store().digests();
+    var gauges = new StateGauges(metrics, server.replica());
     Supplier<Usage> usage = () -> Usage.of(state.get(), digests);
-    metrics.gauge(GaugeMetric.STATE_NODES, () -> usage.get().nodes(), datacenter);
-    metrics.gauge(GaugeMetric.STATE_SERVICES, () -> usage.get().services(), datacenter);
-    metrics.gauge(
+    gauges.add(GaugeMetric.STATE_NODES, () -> usage.get().nodes(), datacenter);
+    gauges.add(GaugeMetric.STATE_SERVICES, () -> usage.get().services(), datacenter);
+    gauges.add(
         GaugeMetric.STATE_SERVICE_INSTANCES, () -> usage.get().serviceInstances(), datacenter);
-    metrics.gauge(
+    gauges.add(
         GaugeMetric.STATE_BILLABLE_SERVICE_INSTANCES,
         () -> usage.get().billableServiceInstances(),
         datacenter);
+    gauges.add(GaugeMetric.STATE_KV_ENTRIES, () -> server.store().keys(), datacenter);
     for (String kind : MESH_KINDS) {
-      metrics.gauge(
+      gauges.add(
           GaugeMetric.STATE_CONNECT_INSTANCES,
           () -> meshInstances(digests.totals(state.get()), kind),
           datacenter,
           kind);
     }
     for (String kind : ENTRY_KINDS) {
-      metrics.gauge(
+      gauges.add(
           GaugeMetric.STATE_CONFIG_ENTRIES,
           counted(
               state,

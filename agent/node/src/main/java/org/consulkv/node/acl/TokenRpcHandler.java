@@ -8,6 +8,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.gateway.ServerTokens;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public record TokenRpcHandler(ServerTokens tokens) {
           Optional.of(AclMessages.permissions(token.authorizer())),
           token.accessor(),
           tokens.lifeLeft(token).map(left -> Math.max(1, left.toMillis())).orElse(0L));
-    } catch (UnusableStateException e) {
+    } catch (UnusableStateException | UnverifiedTokenException e) {
       throw new RpcException(Reason.NO_LEADER, String.valueOf(e.getMessage()), e);
     } catch (ApiException e) {
       // A policy that cannot be read may be one that denies.
