@@ -44,7 +44,9 @@ class SlowStartTest {
       assertThat(text(node.client().get("/v1/agent/ready")))
           .isEqualTo("503 this server is verifying its log");
       assertThat(text(node.client().get("/v1/kv/a?stale"))).isEqualTo("500 No cluster leader");
-      assertThat(doctor(node)).contains("server-loading", "verifying its log");
+      assertThat(doctor(node))
+          .contains("server-loading", "verifying its log")
+          .doesNotContain("no-leader");
 
       release(pipe);
       node.awaitServing();

@@ -76,7 +76,13 @@ final class DiskProbe {
       return 0;
     }
     try (Stream<Path> repairs = Files.list(damaged)) {
-      return repairs.mapToLong(repair -> repair.toFile().lastModified()).max().orElse(0);
+      // The name is the time of the repair. That of the last change may be the time of a purge.
+      return repairs
+          .map(repair -> String.valueOf(repair.getFileName()))
+          .filter(name -> name.matches("\\d{1,18}"))
+          .mapToLong(Long::parseLong)
+          .max()
+          .orElse(0);
     }
   }
 

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class AuthMethodWrite extends AclWriteCommand {
   private final Flag name = flags.string("name", "NAME", "Name of the auth method; required");
   private final Flag type =
-      flags.string(
-          "type", "TYPE", "One of aws-iam, jwt, kubernetes, oidc; required for a new auth method");
+      flags.string("type", "TYPE", "One of aws-iam, jwt, kubernetes, oidc; required for create");
   private final Flag description =
       flags.string("description", "TEXT", "Note for people who read the auth method");
   private final Flag displayName = flags.string("display-name", "TEXT", "Name to show to people");
@@ -59,10 +58,12 @@ public final class AuthMethodWrite extends AclWriteCommand {
     if (creates) {
       return new CommandHelp(
           "consul acl auth-method create -name=NAME -type=TYPE [options]",
-          "Creates an auth method",
+          "Creates or replaces an auth method",
           """
           An auth method verifies identities from another system for "consul login". A
           login succeeds only if one of its binding rules applies.
+          A method with the same name loses all settings that are not given again, and keeps
+          its binding rules. To change single settings, use "consul acl auth-method update".
           """,
           "consul acl auth-method create -name=ci -type=jwt -config=@ci.json -max-token-ttl=1h");
     }

@@ -153,6 +153,8 @@ public final class Advice {
           (client.hasToken() ? tokenName() : "No token was given, and the agent's default token")
               + " is unknown: it is mistyped, expired or deleted, or not a SecretID.",
           passToken());
+    } else if (says(failure, "no server can check the token")) {
+      return List.of("The token may be valid, but the servers are down or have no leader.", DOCTOR);
     } else if (!says(failure, "Permission denied") && !failure.reason().isBlank()) {
       return List.of("The agent or a proxy blocks this request. Check the agent's http_config.");
     } else if (!client.hasToken()) {

@@ -144,7 +144,9 @@ final class Diagnosis {
   }
 
   private void leader(Reachability network) {
-    if (!facts.leader().equals(Optional.of(""))) {
+    // A server that is still loading its files has not heard from the others yet.
+    boolean isLoading = !facts.loading().isEmpty();
+    if (!facts.leader().equals(Optional.of("")) || isLoading) {
       return;
     }
     long voters = largest("Voters");

@@ -42,7 +42,7 @@ final class Examination {
   /// @param health autopilot's view
   /// @param leaderError why the agent could not ask a server for the leader
   /// @param faults of an agent whose vitals could not be read
-  /// @param loading the progress of such an agent, if it is a server that is still starting
+  /// @param loading the progress of the agent, if it is a server that is still starting
   record Facts(
       Optional<JsonObject> agent,
       Optional<String> leader,

@@ -152,7 +152,7 @@ enum Problem {
   SERVER_LOADING(
       "A server is still loading its data",
       """
-      Wait until /v1/agent/ready returns 200, and keep the other servers running. Another
+      Wait until /v1/agent/ready returns 200, and keep the other servers running. Another \
       restart would begin again.\
       """),
   DAMAGE_REPAIRED(
