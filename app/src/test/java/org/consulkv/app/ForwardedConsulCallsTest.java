@@ -78,7 +78,8 @@ class ForwardedConsulCallsTest {
             settings("remote")
                 + "bootstrap = true datacenter = \"dc2\""
                 + join.formatted("_wan", leader.wanPort));
-    Await.until(() -> follower.get("/v1/kv/ready?token=" + ROOT).startsWith("200"));
+    Await.until(() ->
+        follower.get("/v1/agent/ready").startsWith("200") && follower.agent.rpc().gate().isOpen());
     Await.until(() -> follower.put("/v1/kv/ready?dc=dc2&token=" + ROOT, "").equals("200 true"));
     caller = new ConsulCaller(follower);
   }

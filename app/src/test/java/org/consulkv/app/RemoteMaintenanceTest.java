@@ -112,8 +112,7 @@ class RemoteMaintenanceTest {
   void serversNeedNoToken() throws IOException {
     TestAgent replica = cluster.start("r1", TestCluster.REPLICA + " " + settings(""));
     Await.until(() ->
-        checks("r1").contains("serfHealth")
-            && replica.get("/v1/kv/key?token=" + ROOT).startsWith("200"));
+        checks("r1").contains("serfHealth") && replica.get("/v1/agent/ready").startsWith("200"));
     for (TestAgent server : new TestAgent[] {replica, secured.agent}) {
       String name = server.agent.config().node().name();
       assertThat(maintain(ROOT, name + "?enable=true")).isEqualTo("200 true");

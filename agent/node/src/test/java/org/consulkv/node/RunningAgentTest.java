@@ -247,7 +247,13 @@ class RunningAgentTest {
             failing,
             random);
 
-    assertThatThrownBy(() -> RunningAgent.startEmbedded(load(), dependencies)).hasMessage("a bug");
+    assertThatThrownBy(
+            () -> {
+              try (RunningAgent agent = RunningAgent.startEmbedded(load(), dependencies)) {
+                agent.awaitStart();
+              }
+            })
+        .hasMessage("a bug");
 
     start().close();
   }
