@@ -52,9 +52,10 @@ final class JdkThreads {
   private static void keep() {
     // One thread runs the timeouts of all futures.
     new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS).join();
+    FileThreads.keepOneThread();
     try (Selector selector = Selector.open()) {
       int _ = selector.select(1); // starts the poller
-      FileThreads.run(() -> {});
+
     } catch (IOException e) {
       AsyncErrors.report(e);
     }

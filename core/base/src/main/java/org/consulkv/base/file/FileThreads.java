@@ -3,7 +3,6 @@ package org.consulkv.base.file;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,10 +19,9 @@ public final class FileThreads {
   private static final Semaphore PERMITS = new Semaphore(MAX_OPERATIONS);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// One thread stays, so that operations also proceed at the [ThreadLimit].
-  private static final Executor THREADS =
+  private static final ThreadPoolExecutor THREADS =
       new ThreadPoolExecutor(
-          1,
+          0,
           Integer.MAX_VALUE,
           1,
           TimeUnit.SECONDS,
@@ -36,6 +34,13 @@ public final class FileThreads {
   @FunctionalInterface
   public interface Operation {
     void run() throws IOException;
+  }
+
+  /// Starts a thread that never ends, so that operations also proceed at the [ThreadLimit]. An
+  /// embedded agent must not call this, because the thread would keep its class loader.
+  public static void keepOneThread() {
+    THREADS.setCorePoolSize(1);
+    THREADS.prestartCoreThread();
   }
 
   /// Returns when the operation has ended. An interrupt of a virtual thread does not cancel it.
