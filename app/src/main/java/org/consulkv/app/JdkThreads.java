@@ -55,7 +55,6 @@ final class JdkThreads {
     FileThreads.keepOneThread();
     try (Selector selector = Selector.open()) {
       int _ = selector.select(1); // starts the poller
-
     } catch (IOException e) {
       AsyncErrors.report(e);
     }

@@ -39,6 +39,9 @@ public final class TokenLimiter {
   /// All free renewals of a token, as a multiple of its rate.
   private static final int RENEWALS_FACTOR = 10;
 
+  /// The log entry of a renewal contains the key, which could otherwise carry any payload.
+  private static final int MAX_FREE_KEY_BYTES = 1024;
+
   private static final long MAX_RENEWAL_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Supplier<Snapshot> state;
@@ -93,6 +96,7 @@ public final class TokenLimiter {
         sizeAfterCleaning = renewalsDueNanos.size();
       }
       if (ttl.isZero()
+          || key.encoded().length() > MAX_FREE_KEY_BYTES
           || renewalsDueNanos.getOrDefault(key, now) - now > 0
           || !renewals.tryTake(now)) {
         return false;

@@ -64,7 +64,10 @@ public final class SessionOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      return sessions.destroy(id, context.caller().id());
+      // A missing session needs no permission, so its end must not be written to the log.
+      return SessionId.parse(id).isPresent() && find(context, id).isEmpty()
+          ? CompletableFuture.completedFuture(null)
+          : sessions.destroy(id, context.caller().id());
     }
   }
 

@@ -126,6 +126,11 @@ public final class TokenWrites {
       if (context.aclSettings().secondary().isPresent()) {
         throw ApiException.refused("Only the primary datacenter can be bootstrapped");
       }
+      // Apply checks this too, but anybody may ask, and must not be able to write the log.
+      long required = AclQueries.resetIndex(context.snapshot()).orElse(resetIndex);
+      if (required != resetIndex) {
+        throw new AlreadyBootstrappedException(required);
+      }
       Token token =
           Token.of(
               AclWrite.newId(context),

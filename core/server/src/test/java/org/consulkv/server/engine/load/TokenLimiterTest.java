@@ -202,6 +202,19 @@ class TokenLimiterTest {
   }
 
   @Test
+  void renewsNoLongKeyForFree() {
+    limit(greedy, 1);
+
+    long admitted =
+        IntStream.range(0, 50)
+            .takeWhile(
+                i -> limiter.admitRenewal(greedy, Key.of("k".repeat(2_000) + i), TTL).isZero())
+            .count();
+
+    assertThat(admitted).isEqualTo(RESERVE);
+  }
+
+  @Test
   void limitsTheFreeRenewalsOfAShortTtl() {
     limit(greedy, 1);
 
