@@ -50,6 +50,10 @@ final class QueryGroup<R> {
   private boolean closed;
   private boolean paused;
   private boolean large;
+
+  /// Whether a refresh runs inside a method that holds the lock.
+  private boolean isNested;
+
   private long evaluatedIndex;
 
   /// The number of the last refresh that has begun. It may overflow.
@@ -236,7 +240,28 @@ final class QueryGroup<R> {
   private void scheduleRefresh() {
     Executor executor = runner;
     if (executor != null) {
-      engine.run(executor, () -> refresh(QueryLength.SHORT));
+      engine.run(executor, this::refreshUnlessNested);
+    }
+  }
+
+  /// Refreshes the group, on another thread if this one is already doing so.
+  ///
+  /// The executor of the agent's own queries runs a refresh on the calling thread, which is inside
+  /// [#arm] if a watch fires as it is armed. That can repeat without end: a snapshot is visible
+  /// before the writer has notified all its tables, and until then a watch for a key that it has
+  /// removed fires at once. The writer may be this very thread.
+  private void refreshUnlessNested() {
+    if (!Thread.holdsLock(this)) {
+      refresh(QueryLength.SHORT);
+    } else if (isNested) {
+      engine.evaluator().execute(owner, this::refreshLong);
+    } else {
+      isNested = true;
+      try {
+        refresh(QueryLength.SHORT);
+      } finally {
+        isNested = false;
+      }
     }
   }
 
