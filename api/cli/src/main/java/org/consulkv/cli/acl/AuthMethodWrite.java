@@ -62,8 +62,8 @@ public final class AuthMethodWrite extends AclWriteCommand {
           """
           An auth method verifies identities from another system for "consul login". A
           login succeeds only if one of its binding rules applies.
-          A method with the same name loses all settings that are not given again, and keeps
-          its binding rules. To change single settings, use "consul acl auth-method update".
+          A method with the same name loses all settings that are not given again, and
+          keeps its binding rules. "consul acl auth-method update" changes single ones.
           """,
           "consul acl auth-method create -name=ci -type=jwt -config=@ci.json -max-token-ttl=1h");
     }

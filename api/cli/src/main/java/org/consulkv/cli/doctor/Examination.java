@@ -190,10 +190,7 @@ final class Examination {
         return Optional.of(reader.apply(response));
       }
       ClientError error = response.unexpected();
-      if (leaderless && !rule.isEmpty() && error.text().contains("No cluster leader")) {
-        skipUnverifiable();
-        return Optional.empty();
-      }
+
       if (response.status() == 403 && !rule.isEmpty()) {
         boolean unknown = error.text().contains("ACL not found");
         if (unverifiable || (leaderless && unknown)) {
