@@ -202,7 +202,6 @@ class NullAndEmptyTest {
   @CsvSource({
     "absent, 15000000000",
     "null, 15000000000",
-    "'', 15000000000",
     "0, 0",
     "10, 10000000000",
     "999, 999000000000",
@@ -214,8 +213,7 @@ class NullAndEmptyTest {
     "\"2h\", 7200000000000",
   })
   void acceptsEveryFormOfTheLockDelay(String given, long nanos) throws IOException {
-    String value = given.isEmpty() ? "\"\"" : given;
-    String body = "{" + field("LockDelay", value) + "\"Name\":\"x\"}";
+    String body = "{" + field("LockDelay", given) + "\"Name\":\"x\"}";
     Answer created = client.put("/v1/session/create", body).answer();
     assertThat(created.status()).as(created.text()).isEqualTo(200);
     String id = JSON.readTree(created.text()).get("ID").textValue();

@@ -156,9 +156,9 @@ class RequestBudgetTest {
     String rules = "{\"policy\":\"read\"},".repeat(100) + "{\"policy\":\"read\"}";
     String repeated = "{\"key\":{\"" + "a".repeat(49_000) + "\":[" + rules + "]}}";
     String path = "/v1/acl/rules/translate";
-    assertRefused(api.send(ROOT, "POST", path, repeated), 500, "repeat the name");
-    assertRefused(api.send(ROOT, "POST", path, "a{}".repeat(50_001)), 500, "50000 values");
-    assertRefused(api.send(ROOT, "POST", path, "a=" + "1".repeat(101) + "f"), 500, "too long");
+    assertRefused(api.send(ROOT, "POST", path, repeated), 400, "repeat the name");
+    assertRefused(api.send(ROOT, "POST", path, "a{}".repeat(50_001)), 400, "50000 values");
+    assertRefused(api.send(ROOT, "POST", path, "a=" + "1".repeat(101) + "f"), 400, "too long");
   }
 
   private static void assertRefused(Answer answer, int status, String message) {

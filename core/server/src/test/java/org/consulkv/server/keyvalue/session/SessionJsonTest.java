@@ -22,7 +22,6 @@ class SessionJsonTest {
             Map.entry("20000000000", Duration.ofSeconds(20)),
             Map.entry("\"0s\"", Duration.ZERO),
             Map.entry("\"1m1s\"", Duration.ofSeconds(61)),
-            Map.entry("\"\"", NewSession.DEFAULT_LOCK_DELAY),
             Map.entry("null", NewSession.DEFAULT_LOCK_DELAY));
     for (Map.Entry<String, Duration> one : delays.entrySet()) {
       assertThat(read("{\"LockDelay\": " + one.getKey() + "}").lockDelay())
@@ -30,7 +29,7 @@ class SessionJsonTest {
           .isEqualTo(one.getValue());
     }
     assertThat(read("{}").lockDelay()).isEqualTo(NewSession.DEFAULT_LOCK_DELAY);
-    for (String malformed : List.of("\"15\"", "\"s\"", "\"1 s\"")) {
+    for (String malformed : List.of("\"\"", "\"15\"", "\"s\"", "\"1 s\"")) {
       assertThatThrownBy(() -> read("{\"LockDelay\": " + malformed + "}"))
           .as(malformed)
           .isInstanceOf(JsonDecodeException.class);
