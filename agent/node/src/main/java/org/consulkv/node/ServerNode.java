@@ -429,7 +429,7 @@ final class ServerNode implements AutoCloseable {
             : Optional.empty());
   }
 
-  /// As [ServerLog#opened], and the server takes part in its cluster.
+  /// As [ServerLog#opened], and the server answers the calls of other servers.
   CompletableFuture<?> opened() {
     return logTasks.copy();
   }
@@ -474,7 +474,7 @@ final class ServerNode implements AutoCloseable {
     modeController.ifPresent(ModeController::close);
     leaderContact.close();
     snapshots.ifPresent(ScheduledSnapshots::close);
-    // Whoever started the agent has received the failure.
+    // RunningAgent.awaitStart reports a failure.
     var _ =
         logTasks
             .thenAccept(tasks -> {

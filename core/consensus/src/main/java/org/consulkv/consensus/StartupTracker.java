@@ -16,7 +16,7 @@ import org.consulkv.ports.Startup.Phase;
 ///   the log up to the commit index that was recorded with it.
 ///
 /// Neither counts before the first command: until then the cluster may still be in its bootstrap,
-/// which only its leader knows. A sole voter records no progress, and needs nobody else for the
+/// which only its leader knows. A sole voter records no progress, and needs no other server for the
 /// first proof.
 ///
 /// Threading: thread-safe. The steps of loading are reported by one thread at a time.

@@ -32,7 +32,7 @@ public interface LogHealth {
   /// The condition of this server. Cheap enough to call for every request.
   ServerCondition condition();
 
-  /// How far this server has come since its start. Cheap enough to call for every request.
+  /// The progress of this server's start. Cheap enough to call for every request.
   default Startup startup() {
     return Startup.CONFIRMED;
   }

@@ -1,6 +1,6 @@
 package org.consulkv.ports;
 
-/// How far a server has come, since its process started, in getting the state of its cluster.
+/// The progress of a starting server in loading or fetching the state of its cluster.
 ///
 /// The phases follow each other in the order of their declaration. A server passes through either
 /// `WAITING` or `LOADED`. A leader can confirm it in any phase after the log is open.

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Responses count against [CallMemory], and so do the requests to all methods that client agents
 /// may call. Only a certificate exempts the requests of a server: without `verify_incoming`, every
-/// caller has that role. The calls of a verified client agent also take turns with the other
+/// caller has that role. The calls of a verified client agent are also queued fairly with the other
 /// connections of the event loop, which include those of Raft.
 ///
 /// An anonymous caller gets one call per connection, so its next call presents the certificate that
@@ -313,6 +313,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
       fail(context, call, toRpcException(method, e));
       return;
     }
+    // Also for a cancelled call, which gets no response.
     var _ = answer.whenComplete((_, _) -> allowance.end());
     if (caller == CallerRole.AGENT && answer instanceof RunningCall shared) {
       int generation = running.begin();

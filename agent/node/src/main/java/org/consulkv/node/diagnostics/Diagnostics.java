@@ -20,8 +20,8 @@ public interface Diagnostics {
   /// Whether this agent can check tokens without a leader.
   boolean storesTokens();
 
-  /// How far a starting server has come in loading or fetching its data; otherwise empty. Everybody
-  /// may read it.
+  /// The progress of a server that is loading or fetching its data; otherwise empty. It needs no
+  /// token.
   String loading();
 
   /// Lets each server of the datacenter examine itself.

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 /// JSON on its way from an agent to the handler of a watch. It may be larger than the memory: all
 /// but its end is in a temporary file.
 ///
-/// A result is not passed on while it arrives. A handler must see neither an unchanged nor an
+/// A result is delivered only when complete. A handler must see neither an unchanged nor an
 /// incomplete one, and the agent disconnects a client that waits for a slow handler.
 ///
 /// Threading: written by one thread; afterwards any thread may read it.
 public final class WatchResult extends OutputStream {
   private static final int MEMORY_BYTES = 32 * 1024;
 
-  /// A parsed key takes several times its size, so the watches of a process take turns.
+  /// A parsed key takes several times its size, so a process parses one result at a time.
   private static final Semaphore PARSING = new Semaphore(1, true);
 
   private final Path directory;

@@ -22,8 +22,9 @@ import org.consulkv.ports.AsyncErrors;
 /// not help, because each of a client's connections has its own.
 ///
 /// So a connection with a long head stops reading, and waits here before each step of decoding it.
-/// Addresses take turns. After each step the queue pauses for a multiple of the time that the step
-/// took. A short request needs several rounds of the loop, and yet waits for about one step.
+/// The order is round robin by address. After each step the queue pauses for a multiple of the time
+/// that the step took. A short request needs several rounds of the loop, and yet waits for about
+/// one step.
 ///
 /// Threading: each event loop has its own instance.
 final class LongHeads {

@@ -13,8 +13,8 @@ import org.consulkv.base.thread.ThreadLimit;
 /// Keeps programs from using up the [ThreadLimit] that they share with this process.
 ///
 /// The JDK and libraries start threads at any time: for each signal, each Raft election, and each
-/// program, whose exit status nobody collects if that thread is missing. So a program starts only
-/// if [#RESERVE] further threads could start.
+/// program, whose exit status is never collected if that thread is missing. So a program starts
+/// only if [#RESERVE] further threads could start.
 ///
 /// A probe costs about a millisecond, and one that fails uses up the limit for that time. Its
 /// result therefore holds for a second: a success for as many running programs or fewer, and a

@@ -25,7 +25,7 @@ public final class GrowingOutput {
 
   /// Counts the memory that the response is about to use in total.
   ///
-  /// @return false if there is no room for it, or nobody waits for the response any more
+  /// @return false if there is no room for it, or the response is no longer needed
   public synchronized boolean growTo(long bytes) {
     if (bytes <= Math.max(SHORT_BYTES, chargedBytes)) {
       return true;

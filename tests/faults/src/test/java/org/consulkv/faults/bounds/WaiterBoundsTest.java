@@ -45,7 +45,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// change. An agent therefore ends if its waiters keep versions, or if it does not count output.
 ///
 /// The routes come from the OpenAPI document, our calls from the server's log, and Consul's calls
-/// from the recording. A new route takes part by itself; a new call fails this test until
+/// from the recording. A new route is covered automatically; a new call fails this test until
 /// [#waitingCall] knows it.
 ///
 /// The agents use access control but no TLS, unless `-Dfaults.secure=true` is set.

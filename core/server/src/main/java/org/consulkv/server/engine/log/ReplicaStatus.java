@@ -9,7 +9,7 @@ import org.consulkv.server.engine.error.UnusableStateException;
 public interface ReplicaStatus {
   boolean leads();
 
-  /// Whether this server knows a leader, and is sick or has no state yet.
+  /// Whether this server knows a leader, and is degraded or has no state yet.
   boolean prefersLeader();
 
   /// Whether the state is a correct, if old, state of the cluster. It is not from the start until

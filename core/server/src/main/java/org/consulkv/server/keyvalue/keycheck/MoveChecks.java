@@ -131,7 +131,7 @@ public record MoveChecks(String formerNode, String node) implements Action<Void>
     TreeScan<BoundKey> rows = state.everything(BindingTables.ID, WatchSet.NONE);
     rows.skipTo(from);
     for (BoundKey row = rows.next(); row != null && batch.size() < BATCH_KEYS; row = rows.next()) {
-      // Binding these again would start a probe that nobody has authorized.
+      // Binding these again would start an unauthorized probe.
       boolean isStopped = row.isSuspended() || ValueTargets.isLiteral(row);
       if (!isStopped && !moved(row.binding()).equals(row.binding())) {
         batch.add(row);

@@ -117,8 +117,8 @@ public final class PrimaryTokenCache implements AutoCloseable {
     return entry.resolved;
   }
 
-  /// Whether a token that [#get] lacks may exist all the same, because the primary datacenter did
-  /// not answer or cannot be asked about more tokens.
+  /// Whether a token that [#get] lacks may still exist, because the primary datacenter did not
+  /// answer or cannot be asked about more tokens.
   synchronized boolean cannotCheck(String secret) {
     Entry entry = entries.peek(secret);
     return entry == null
