@@ -149,8 +149,15 @@ final class ServerProcess implements AutoCloseable {
 
   /// A client agent that joins a server.
   static ServerProcess client(Path consul, ServerProcess server) throws IOException {
+    return client(consul, server, "");
+  }
+
+  /// @param settings further fields of the configuration in JSON, each followed by a comma
+  static ServerProcess client(Path consul, ServerProcess server, String settings)
+      throws IOException {
     String join = "\"retry_join\": [\"127.0.0.1:" + server.lanPort() + "\"], ";
-    return of(consul, "\"node_name\": \"client\", \"data_dir\": \"DATA\", " + join, freePort());
+    String role = "\"node_name\": \"client\", \"data_dir\": \"DATA\", ";
+    return of(consul, role + join + settings, freePort());
   }
 
   /// An agent that logs the changes of members. It is the server if the two ports are equal.

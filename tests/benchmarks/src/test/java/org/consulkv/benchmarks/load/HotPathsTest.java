@@ -3,8 +3,10 @@ package org.consulkv.benchmarks.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.consulkv.benchmarks.load.OperationCounter.Step;
+import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +113,34 @@ class HotPathsTest {
     assertWithinBudgets();
   }
 
+  /// Counts the server too, because a read that misses the cache costs both agents.
+  @Test
+  void aClientAgentStaysWithinItsBudgets() throws IOException {
+    String useCache = "\"dns_config\": {\"use_cache\": true}, ";
+    try (ServerProcess server = Security.NONE.start(consul);
+        ServerProcess agent = ServerProcess.client(consul, server, useCache)) {
+      try (Client writer = Client.connect(server.http())) {
+        ServiceWorkloads.register(writer, INSTANCES);
+      }
+      Client.awaitOk(agent, Requests.get("/v1/kv/" + KEY));
+      try (Client client = Client.connect(agent.http());
+          var socket = new DatagramSocket();
+          var counter = new OperationCounter(directory, List.of(server, agent))) {
+        socket.connect(agent.dns());
+        socket.setSoTimeout(60_000);
+        Await.until(() -> isListening(socket));
+        count("client-dns-service", counter, () -> resolve(socket, DnsThroughput.Type.A));
+        ByteBuffer node = DnsThroughput.question("node-0.node.consul", DnsThroughput.Type.A);
+        count("client-dns-node", counter, () -> resolve(socket, node.rewind()));
+        String health = "/v1/health/service/" + ServiceWorkloads.NAME + "?cached";
+        count("client-cached-health", counter, repeat(client, Requests.get(health)));
+        String services = "/v1/catalog/services?cached";
+        count("client-cached-services", counter, repeat(client, Requests.get(services)));
+      }
+    }
+    assertWithinBudgets();
+  }
+
   /// Counts a query until it waits, and a write until the waiting queries have their responses.
   private void countBlockingQueries(ServerProcess server, Client writer, OperationCounter counter)
       throws IOException {
@@ -153,8 +184,23 @@ class HotPathsTest {
     return () -> client.sendOk(request.with(++writes));
   }
 
+  /// An agent opens its port for DNS after that for HTTP.
+  private static boolean isListening(DatagramSocket socket) {
+    try {
+      resolve(socket, DnsThroughput.Type.A);
+      return true;
+    } catch (PortUnreachableException e) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static void resolve(DatagramSocket socket, DnsThroughput.Type type) throws IOException {
-    ByteBuffer question = DnsThroughput.question(type);
+    resolve(socket, DnsThroughput.question(type));
+  }
+
+  private static void resolve(DatagramSocket socket, ByteBuffer question) throws IOException {
     byte[] message = new byte[4096];
     int length = question.remaining();
     question.get(message, 0, length);
