@@ -45,7 +45,7 @@ class SourceFilesTest {
   void everyFileIsShort() {
     List<Path> long_ = longerThan(LINES_REPORTED);
     if (!long_.isEmpty()) {
-      System.out.println("Longer than " + LINES_REPORTED + " lines: " + long_);
+      System.out.println("Longer than " + LINES_REPORTED + " lines of code: " + long_);
     }
 
     assertThat(longerThan(LINES_REFUSED)).isEmpty();
@@ -84,7 +84,7 @@ class SourceFilesTest {
 
   private static List<Path> longerThan(int lines) {
     return Repository.selected(Repository.sources()).stream()
-        .filter(source -> text(source).lines().count() > lines)
+        .filter(source -> CodeLines.count(text(source)) > lines)
         .map(Repository.ROOT::relativize)
         .toList();
   }
