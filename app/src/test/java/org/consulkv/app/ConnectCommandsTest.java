@@ -105,7 +105,8 @@ class ConnectCommandsTest {
   void signsWithTheEncryptedKeyOfARestoredSnapshot(@TempDir Path folder) {
     assertThat(run("watch -type=connect_leaf -service=web"))
         .contains("spiffe://" + CLUSTER + ".consul/ns/default/dc/dc1/svc/web");
-    ServiceAuthority authority = agent.agent.identities().authority();
+    ServiceAuthority authority =
+        agent.agent.server().orElseThrow().capability(ServiceAuthority.class);
     ServiceCa saved = authority.getOrCreate();
     assertThat(saved.signer().encryptionKeyId()).isNotEmpty();
     assertThat(run("snapshot save " + folder + "/s")).startsWith("Saved");

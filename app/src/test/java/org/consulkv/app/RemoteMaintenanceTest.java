@@ -128,7 +128,14 @@ class RemoteMaintenanceTest {
   @Test
   void theAgentRefusesAnInstanceOfAnotherService() {
     var change = new Maintenance.Change("c1", "web", "mine", true, "");
-    assertThat(secured.agent.agent.maintenance().send(change))
+    assertThat(
+            secured
+                .agent
+                .agent
+                .server()
+                .orElseThrow()
+                .capability(Maintenance.Agents.class)
+                .send(change))
         .failsWithin(Duration.ofMinutes(1))
         .withThrowableThat()
         .withMessageContaining("No service registered");

@@ -32,6 +32,7 @@ import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.mesh.ca.ServiceAuthority;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -252,7 +253,15 @@ class RpcPermissionsTest {
   @Test
   void theRootsArePublicAndOmitThePrivateKey() {
     String answer = send("connect.roots", Bytes.EMPTY);
-    ServiceCa ca = secured.agent.agent.identities().authority().stored().orElseThrow();
+    ServiceCa ca =
+        secured
+            .agent
+            .agent
+            .server()
+            .orElseThrow()
+            .capability(ServiceAuthority.class)
+            .stored()
+            .orElseThrow();
     assertThat(answer)
         .contains(ca.activeRoot())
         .doesNotContain(new String(ca.signer().privateKey().shared(), ISO_8859_1));

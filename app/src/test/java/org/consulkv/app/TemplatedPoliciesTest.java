@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.RuleParser;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -59,8 +60,7 @@ class TemplatedPoliciesTest {
       assertThat(rules).contains("service_prefix");
       assertThat(
               server
-                  .capabilities()
-                  .aclResolver()
+                  .capability(AclResolver.class)
                   .resolve(server.reads().snapshot(), secret)
                   .authorizer())
           .isEqualTo(Authorizer.of(RuleParser.parse(rules), false));

@@ -25,7 +25,6 @@ import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.node.view.Views;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.discovery.catalog.Maintenance;
 
 /// A running agent, either a server or a client agent.
 ///
@@ -93,9 +92,6 @@ public interface Agent extends AutoCloseable {
 
   /// Registers and deregisters this agent's own services and checks.
   Registrations registrations();
-
-  /// Passes changes of maintenance mode to the agents of the datacenter; only on the leader.
-  Maintenance.Agents maintenance();
 
   /// Completes when the changes of its services and checks so far are in the catalog, or writing
   /// them has failed.

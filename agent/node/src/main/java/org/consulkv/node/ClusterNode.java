@@ -166,8 +166,7 @@ record ClusterNode(
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
-    new RemoteQueryHandler(server.gateway(), server.capabilities().queries())
-        .addTo(node.rpcMethods());
+    new RemoteQueryHandler(server.gateway()).addTo(node.rpcMethods());
     ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(
         server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());

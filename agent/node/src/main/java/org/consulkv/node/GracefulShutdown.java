@@ -9,6 +9,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.server.Server;
+import org.consulkv.server.cluster.operator.RaftOperations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,7 @@ final class GracefulShutdown {
       return CompletableFuture.completedFuture(null);
     }
     return server
-        .capabilities()
-        .raft()
+        .capability(RaftOperations.class)
         .transferLeader("")
         .orTimeout(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .thenRun(() -> LOG.info("leadership transferred"))

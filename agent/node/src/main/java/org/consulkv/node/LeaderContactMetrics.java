@@ -34,7 +34,7 @@ final class LeaderContactMetrics implements AutoCloseable {
 
   private void measure() {
     if (server.leads()) {
-      for (ServerHealth other : server.capabilities().autopilot().health().servers()) {
+      for (ServerHealth other : server.capability(Autopilot.class).health().servers()) {
         Duration ago = other.lastContact();
         if (!other.leader() && !ago.isNegative()) {
           lastContact.record(ago.toNanos());

@@ -12,6 +12,7 @@ import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.server.Server;
+import org.consulkv.server.cluster.operator.RaftOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +60,7 @@ final class RaftPeerRemoval {
   private CompletableFuture<Void> requestRemoval(int retries) {
     LogStatus status = server.status();
     if (server.leads()) { // the leader removes itself
-      return server.capabilities().raft().remove("id", status.id());
+      return server.capability(RaftOperations.class).remove("id", status.id());
     }
     Optional<InetSocketAddress> leader =
         status.leader().filter(id -> !id.equals(status.id())).flatMap(addresses::addressOf);

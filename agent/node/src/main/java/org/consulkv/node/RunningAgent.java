@@ -48,7 +48,6 @@ import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.node.view.Views;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
-import org.consulkv.server.discovery.catalog.Maintenance;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +70,7 @@ public final class RunningAgent implements Agent {
   private final ClusterLoad load;
   private final Optional<Takeover> takeover;
   private final ServiceIdentities identities;
-  private final MaintenanceRelay maintenance;
+
   private final Optional<LastKnown> lastKnown;
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
@@ -115,7 +114,7 @@ public final class RunningAgent implements Agent {
             dependencies.clock(),
             dependencies.timers(),
             dependencies.randomSource());
-    maintenance =
+    var maintenance =
         new MaintenanceRelay(
             cluster,
             local.registrations(),
@@ -384,11 +383,6 @@ public final class RunningAgent implements Agent {
   @Override
   public Registrations registrations() {
     return local.registrations();
-  }
-
-  @Override
-  public Maintenance.Agents maintenance() {
-    return maintenance;
   }
 
   @Override

@@ -12,11 +12,14 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.server.Server;
+import org.consulkv.server.cluster.autopilot.Autopilot;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.cluster.condition.ThresholdReport;
 import org.consulkv.server.discovery.removal.RemovalBrake;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.settings.HealthThresholds;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.server.security.acl.AclReplicator;
 
 /// Gauges for the health and capacity of the servers. The leader knows the health of all servers; a
@@ -52,11 +55,11 @@ final class ServerHealthGauges {
 
     metrics.gauge(GaugeMetric.STATE_STORE_BYTES, () -> server.capacity().used());
     metrics.gauge(GaugeMetric.STATE_STORE_CAPACITY_BYTES, () -> server.capacity().known());
-    metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.capabilities().sessions().timed());
+    metrics.gauge(GaugeMetric.SESSION_TTL_ACTIVE, () -> server.capability(Sessions.class).timed());
     for (RemovalBrake.Kind kind : RemovalBrake.Kind.values()) {
       metrics.gauge(
           GaugeMetric.REMOVAL_BRAKE_HOLDS,
-          () -> server.capabilities().removals().holds(kind).size(),
+          () -> server.capability(Removals.class).holds(kind).size(),
           kind.word());
     }
     config
@@ -70,7 +73,7 @@ final class ServerHealthGauges {
     registerConditions(metrics, server.conditions());
     if (server.config().acl().secondary().isPresent()) {
       registerReplication(
-          metrics, server.capabilities().aclReplicator(), server.config().acl().storesTokens());
+          metrics, server.capability(AclReplicator.class), server.config().acl().storesTokens());
     }
   }
 
@@ -125,7 +128,7 @@ final class ServerHealthGauges {
   /// 1 if all servers are healthy.
   private static int healthy(Server server) {
     if (server.leads()) {
-      return server.capabilities().autopilot().health().healthy() ? 1 : 0;
+      return server.capability(Autopilot.class).health().healthy() ? 1 : 0;
     }
     return server.leader().isPresent() ? 1 : 0;
   }
@@ -133,7 +136,7 @@ final class ServerHealthGauges {
   /// How many voters may fail before the majority is lost.
   private static int failureTolerance(Server server) {
     if (server.leads()) {
-      return server.capabilities().autopilot().health().failureTolerance();
+      return server.capability(Autopilot.class).health().failureTolerance();
     }
     long voters = server.status().peers().stream().filter(LogStatus.Peer::voter).count();
     return (int) Math.max(0, (voters - 1) / 2);

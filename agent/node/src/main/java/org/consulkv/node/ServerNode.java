@@ -46,6 +46,7 @@ import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
+import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
@@ -53,6 +54,7 @@ import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerLimits;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.history.HistoryRetention;
@@ -191,7 +193,7 @@ final class ServerNode implements AutoCloseable {
     ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
     modeController.ifPresent(it -> {
       server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
-      it.onHandover(server.capabilities().sessions()::suspendExpiry);
+      it.onHandover(server.capability(Sessions.class)::suspendExpiry);
     });
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()
@@ -262,7 +264,7 @@ final class ServerNode implements AutoCloseable {
         vote,
         log.file(),
         server.replicas()::sample,
-        id -> server.capabilities().raft().removePeer(id));
+        id -> server.capability(RaftOperations.class).removePeer(id));
     return log.bootstrap()
         .map(durable -> {
           ServerBootstrapState bootstrapState =
@@ -348,13 +350,15 @@ final class ServerNode implements AutoCloseable {
                 ScheduledSnapshots.start(
                     schedule,
                     directory,
-                    out -> server.capabilities().snapshots().save().writeTo(out),
+                    out -> server.capability(SnapshotOperations.class).save().writeTo(out),
                     server::leads,
                     dependencies.clock(),
                     dependencies.timers(),
                     SnapshotOperations.THREADS));
     snapshots.ifPresent(started -> {
-      server.capabilities().snapshots().reportSchedule(() -> started.status(config.node().name()));
+      server
+          .capability(SnapshotOperations.class)
+          .reportSchedule(() -> started.status(config.node().name()));
       if (!schedule.interval().isZero()) {
         metrics.gauge(GaugeMetric.SNAPSHOT_AGENT_FAILING, () -> started.isFailing() ? 1 : 0);
       }

@@ -83,17 +83,14 @@ public final class DnsServer implements AutoCloseable {
   private static AnswerSource localSource(
       Agent agent, Server server, LongSupplier serial, RemoteServers servers, Clock clock) {
     BiFunction<String, String, QueryExecutor> queries =
-        (node, token) ->
-            new PreparedQueryExecutor(
-                server.gateway(), server.capabilities().queries(), node, () -> token);
+        (node, token) -> new PreparedQueryExecutor(server.gateway(), node, () -> token);
     var responses = new ServiceResponses(clock::nanos, HeapShare.DNS_SERVICES::bytes);
     new ForwardedQuestionHandler(server, queries, serial, servers, responses).addTo(agent.rpc());
     Supplier<String> token = agent.tokens()::dns;
     return new AnswerSource.Local(
         agent::config,
         server,
-        new PreparedQueryExecutor(
-            server.gateway(), server.capabilities().queries(), agent.config().node().name(), token),
+        new PreparedQueryExecutor(server.gateway(), agent.config().node().name(), token),
         token,
         serial,
         Optional.of(servers),

@@ -12,7 +12,6 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.query.ExecuteOptions;
-import org.consulkv.server.discovery.query.PreparedQueries;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
@@ -26,15 +25,14 @@ import org.consulkv.server.engine.log.QueryOptions;
 /// @param node the node of the agent that received the question, to which `near` can refer
 /// @param token returns the secret of that agent's token for DNS, for queries without one of their
 ///   own
-record PreparedQueryExecutor(
-    Gateway gateway, PreparedQueries queries, String node, Supplier<String> token)
+record PreparedQueryExecutor(Gateway gateway, String node, Supplier<String> token)
     implements QueryExecutor {
 
   @Override
   public Optional<Result> run(CatalogReader catalog, String nameOrId, InetAddress asker) {
     try {
       return catalog
-          .read(new QueryOperations.ExecuteLocally(queries, nameOrId, options(asker)))
+          .read(new QueryOperations.ExecuteLocally(nameOrId, options(asker)))
           .map(PreparedQueryExecutor::result);
     } catch (ApiException _) {
       // The id of a template, which cannot be executed without a name, or a token that is gone.
@@ -53,10 +51,7 @@ record PreparedQueryExecutor(
         Envelope.of("", CallerId.ofAddress(AddressFormat.ip(asker)), Runnable::run)
             .ignoringToken(true);
     return gateway
-        .execute(
-            anybody,
-            new QueryOperations.Execute(queries, nameOrId, options(asker)),
-            QueryOptions.STALE)
+        .execute(anybody, new QueryOperations.Execute(nameOrId, options(asker)), QueryOptions.STALE)
         .<QueryExecutor>thenApply(found -> (_, _, _) -> found.map(PreparedQueryExecutor::result))
         .exceptionallyCompose(PreparedQueryExecutor::failed);
   }

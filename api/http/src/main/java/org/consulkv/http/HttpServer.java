@@ -89,6 +89,7 @@ import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -262,8 +263,7 @@ public final class HttpServer implements AutoCloseable {
             WorkerThreads.of("decode", WorkerThreads.FOR_REQUESTS),
             MemoryPlan.PROCESS.openRequests());
     return new ApiDispatcher(
-        new Api(
-            config, gateway, forwarder, access, bodies, agent.server().map(Server::capabilities)),
+        new Api(config, gateway, forwarder, access, bodies, agent.server().isEmpty()),
         routes(agent, config, reading, mayBlock),
         audit);
   }
@@ -312,7 +312,7 @@ public final class HttpServer implements AutoCloseable {
     new SessionRoutes(reading).addTo(routes);
     new QueryRoutes(reading).addTo(routes);
     new ConfigRoutes(reading).addTo(routes);
-    var ca = new CaRoutes(reading, agent.identities()::authority);
+    var ca = new CaRoutes(reading);
     ca.addTo(routes);
     new DiscoveryChainRoutes(reading, ca).addTo(routes);
     new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
@@ -320,9 +320,10 @@ public final class HttpServer implements AutoCloseable {
     new AuthorizeRoutes(reading).addTo(routes);
     new EventRoutes(reading, agent.events()).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
-    var changes = new InstancePolls(reading, agent.server().map(it -> it.capabilities().views()));
+    var changes =
+        new InstancePolls(reading, agent.server().map(it -> it.capability(ViewHistory.class)));
     new HealthRoutes(reading, changes, config.streaming()).addTo(routes);
-    new RegisterRoutes(config.datacenter(), agent.maintenance()).addTo(routes);
+    new RegisterRoutes(config.datacenter()).addTo(routes);
     new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);
     new BrowsingRoutes(reading).addTo(routes);

@@ -14,6 +14,7 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.format.json.ConfigJson;
+import org.consulkv.server.mesh.ca.ServiceAuthority;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigEntry;
@@ -264,10 +265,26 @@ class ConnectRoutesTest {
     try (ForwardingCluster cluster = new ForwardingCluster();
         RawClient follower = cluster.toFollower();
         RawClient client = cluster.toClientAgent()) {
-      assertThat(cluster.leader.agent.identities().authority().stored()).isEmpty();
+      assertThat(
+              cluster
+                  .leader
+                  .agent
+                  .server()
+                  .orElseThrow()
+                  .capability(ServiceAuthority.class)
+                  .stored())
+          .isEmpty();
       JsonNode roots = json(follower.get(ROOTS).answer());
       String stored =
-          cluster.leader.agent.identities().authority().stored().orElseThrow().activeRoot();
+          cluster
+              .leader
+              .agent
+              .server()
+              .orElseThrow()
+              .capability(ServiceAuthority.class)
+              .stored()
+              .orElseThrow()
+              .activeRoot();
       assertThat(roots.at("/Roots/0/RootCert").asText()).isEqualTo(stored);
       assertThat(json(client.get("/v1/agent/connect/ca/roots").answer())).isEqualTo(roots);
       assertThat(client.get(ROOTS + "?pem=true").answer().text()).isEqualTo(stored);

@@ -107,6 +107,11 @@ final class FakeAgent implements Agent {
     registrations =
         new Registrations(
             local, runners, CheckSettings.DEFAULT, Optional.empty(), clock, timers, Runnable::run);
+    server.ifPresent(it ->
+        it.provide(
+            Maintenance.Agents.class,
+            change ->
+                CompletableFuture.runAsync(() -> registrations.maintain(change), Runnable::run)));
   }
 
   /// Access control is enabled where the server has it.
@@ -251,12 +256,6 @@ final class FakeAgent implements Agent {
 
   @Override
   public void forceLeave(String node, boolean prune, boolean wan, String token) {}
-
-  @Override
-  public Maintenance.Agents maintenance() {
-    return change ->
-        CompletableFuture.runAsync(() -> registrations().maintain(change), Runnable::run);
-  }
 
   @Override
   public AgentSelf self() {

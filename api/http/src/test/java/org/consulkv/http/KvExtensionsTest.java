@@ -69,9 +69,7 @@ class KvExtensionsTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(
-                api.server.capabilities().lockDelays(),
-                new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)))
+            new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0)))
         .join();
   }
 

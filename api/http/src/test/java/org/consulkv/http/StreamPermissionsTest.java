@@ -6,6 +6,7 @@ import java.io.IOException;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +26,7 @@ class StreamPermissionsTest {
       assertThat(client.answer(false).status()).isEqualTo(200);
 
       ResolvedToken token =
-          api.server.capabilities().aclResolver().resolve(api.store.snapshot(), secret);
+          api.server.capability(AclResolver.class).resolve(api.store.snapshot(), secret);
       api.server
           .gateway()
           .execute(

@@ -49,6 +49,7 @@ import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.StateUpgrade;
+import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.settings.ServerConfig;
@@ -88,7 +89,7 @@ public final class Server implements AutoCloseable {
   private final CallerLoad load;
   private final PeriodicTask loadSampling;
   private final Clock clock;
-  private final Capabilities capabilities;
+  private final Capabilities capabilities = new Capabilities();
 
   private final ServerTokens tokens;
 
@@ -156,7 +157,8 @@ public final class Server implements AutoCloseable {
             randomSource,
             blockingQueries,
             timers,
-            limiter);
+            limiter,
+            capabilities);
 
     var coordinates = new CoordinateBatcher(writes.automatic(), timers);
     var transactions =
@@ -280,25 +282,25 @@ public final class Server implements AutoCloseable {
             .add("reconciler", reconciler::start, reconciler::stop)
             .add("autopilot_config", autopilotConfig::start, autopilotConfig::stop)
             .add("autopilot", autopilot::start, autopilot::stop);
-    capabilities =
-        new Capabilities(
-            lockDelays,
-            syncs,
-            keyChecks,
-            removals,
-            sessions,
-            transactions,
-            coordinates,
-            queries,
-            aclResolver,
-            aclReplicator,
-            new BootstrapReservation(),
-            new AuthMethods(clock, randomSource),
-            snapshots,
-            raft,
-            autopilot,
-            autopilotConfig,
-            new ViewHistory(HeapShare.VIEWS::bytes));
+    capabilities
+        .provide(LockDelays.class, lockDelays)
+        .provide(SyncProposer.class, syncs)
+        .provide(KeyCheckMaintenance.class, keyChecks)
+        .provide(Removals.class, removals)
+        .provide(Sessions.class, sessions)
+        .provide(Transactions.class, transactions)
+        .provide(CoordinateBatcher.class, coordinates)
+        .provide(PreparedQueries.class, queries)
+        .provide(AclResolver.class, aclResolver)
+        .provide(AclReplicator.class, aclReplicator)
+        .provide(BootstrapReservation.class, new BootstrapReservation())
+        .provide(AuthMethods.class, new AuthMethods(clock, randomSource))
+        .provide(SnapshotOperations.class, snapshots)
+        .provide(RaftOperations.class, raft)
+        .provide(Autopilot.class, autopilot)
+        .provide(AutopilotConfigStore.class, autopilotConfig)
+        .provide(CallerLoad.class, load)
+        .provide(ViewHistory.class, new ViewHistory(HeapShare.VIEWS::bytes));
   }
 
   /// Hides the commands that the log replays at the start: they are old, and must start no timer.
@@ -399,16 +401,23 @@ public final class Server implements AutoCloseable {
   ///
   /// @param generation roots of a lower generation are not trusted, and are replaced
   /// @param trust receives the source of [CertificateAuthority#trustedRoot]
-  public CertificateAuthority startAutoEncrypt(
+  public void startAutoEncrypt(
       Clock clock, LongSupplier generation, Consumer<Supplier<Optional<String>>> trust) {
     var authority =
         new CertificateAuthority(writes, store::snapshot, log::leads, clock, generation);
     trust.accept(() -> reads.hasValidState() ? authority.trustedRoot() : Optional.empty());
-    return authority;
+    provide(CertificateAuthority.class, authority);
   }
 
-  public Capabilities capabilities() {
-    return capabilities;
+  /// The object of a capability, for the assembly of an agent and its metrics. Front ends run
+  /// operations instead.
+  public <T> T capability(Class<T> type) {
+    return capabilities.get(type);
+  }
+
+  /// Gives operations an object that the agent creates; see [Capabilities].
+  public <T> void provide(Class<T> type, T object) {
+    capabilities.provide(type, object);
   }
 
   public ServerProbes serverProbes() {
@@ -416,12 +425,12 @@ public final class Server implements AutoCloseable {
   }
 
   public void configureRemovalBrake(BrakeSettings settings) {
-    capabilities.removals().configure(settings);
+    capability(Removals.class).configure(settings);
   }
 
   /// Lets prepared queries fail over to other datacenters.
   public void failOverTo(RemoteDatacenters datacenters) {
-    capabilities.queries().reach(datacenters);
+    capability(PreparedQueries.class).reach(datacenters);
   }
 
   /// For the tasks of a leader that the agent starts.
@@ -481,8 +490,8 @@ public final class Server implements AutoCloseable {
   public void close() {
     eviction.close();
     loadSampling.close();
-    capabilities.coordinates().close();
-    capabilities.aclResolver().disconnect();
+    capability(CoordinateBatcher.class).close();
+    capability(AclResolver.class).disconnect();
     duties.stop();
     reaper.stop();
     members.close();

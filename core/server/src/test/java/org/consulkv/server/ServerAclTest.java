@@ -6,6 +6,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.Policy;
@@ -40,8 +41,7 @@ class ServerAclTest {
     assertThat(hasAnonymousToken()).isTrue();
     assertThat(
             server
-                .capabilities()
-                .aclResolver()
+                .capability(AclResolver.class)
                 .resolve(store.snapshot(), "root")
                 .token()
                 .orElseThrow()
@@ -56,8 +56,7 @@ class ServerAclTest {
     assertThat(hasAnonymousToken()).isFalse();
     assertThat(
             server
-                .capabilities()
-                .aclResolver()
+                .capability(AclResolver.class)
                 .resolve(store.snapshot(), "whatever")
                 .authorizer()
                 .allows(Resource.ACL, Access.WRITE))

@@ -95,7 +95,7 @@ public final class TestServer {
   }
 
   public CompletableFuture<Boolean> write(KvCommand.ValueWrite write) {
-    return run(new KvWrites.Put(server.capabilities().lockDelays(), write))
+    return run(new KvWrites.Put(write))
         .thenApply(outcome -> !(outcome instanceof KvOutcome.Refused));
   }
 

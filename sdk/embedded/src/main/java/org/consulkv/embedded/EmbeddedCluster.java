@@ -163,7 +163,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         "checks of keys to expire",
         () -> {
           Server leader = servers.get(leader()).server();
-          return run(leader, new TestControls.ExpireKeyChecks(leader.capabilities().keyChecks()));
+          return run(leader, new TestControls.ExpireKeyChecks());
         });
   }
 
@@ -187,9 +187,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try {
       Server leader = settle();
-      run(leader, new SnapshotOperations.Save(leader.capabilities().snapshots(), false))
-          .archive()
-          .writeTo(archive);
+      run(leader, new SnapshotOperations.Save(false)).archive().writeTo(archive);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the state", e);
     }
@@ -208,9 +206,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     servers.forEach(server -> server.running().syncCatalog());
     settle();
     for (EmbeddedAgent server : servers) {
-      run(
-          server.server(),
-          new TestControls.ClearLockDelays(server.server().capabilities().lockDelays()));
+      run(server.server(), new TestControls.ClearLockDelays());
       server.running().events().clear();
       server.running().identities().leaves().clear();
     }
@@ -222,10 +218,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     long term = leader.status().term();
     try {
       var archive = new ByteArrayInputStream(savedState);
-      run(
-          leader,
-          new SnapshotOperations.Restore(
-              leader.capabilities().snapshots(), archive, directory, false));
+      run(leader, new SnapshotOperations.Restore(archive, directory, false));
       return true;
     } catch (CompletionException e) {
       Throwable cause = AsyncErrors.cause(e);

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.ReferencedClassObject;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -112,6 +114,28 @@ class OperationsTest {
           "node.tls",
           "refuses a request for a certificate before it checks its names");
 
+  private static final Map<String, String> MAY_HOLD_OBJECTS =
+      Map.of(
+          "server.cluster.operator.SnapshotOperations$Restore",
+              "reads the body of its request as a stream",
+          "server.cluster.operator.SnapshotOperations$Follow",
+              "reads the body of its request as a stream",
+          "server.keyvalue.kv.KvSync", "reads the body of its request as a stream",
+          "server.discovery.catalog.CatalogLookup", "runs the lookup of a DNS query",
+          "server.discovery.catalog.InstanceChanges",
+              "uses the history of the agent that answers the stream",
+          "server.keyvalue.kv.PassingChanges",
+              "uses the history of the agent that answers the stream",
+          "server.discovery.catalog.Maintenance$Redeem",
+              "authorizes the use of a ticket of this agent",
+          "server.mesh.configentry.ConfigReplicationSource$Changes",
+              "decodes its request after the authorization");
+
+  /// Immutable values that are no records.
+  private static final Pattern VALUES =
+      Pattern.compile(
+          "java\\.(lang\\.(String|Long|Integer|Boolean|Double|Object)|time\\.\\w+|nio\\.file\\.Path|security\\.PublicKey|util\\.(UUID|List|Map|Set|Optional\\w*|Sorted\\w+))|(pki|server\\.format)\\..*");
+
   private static final Map<String, String> MAY_PROPOSE =
       Map.of(
           "node.InstrumentedLog", "measures the proposals of the server",
@@ -132,6 +156,23 @@ class OperationsTest {
                 .map(type -> type.getPackageName().replace(ROOT, "")))
         .as("packages that check permissions; declare them in an operation instead")
         .hasSameElementsAs(MAY_CHECK_PERMISSIONS.keySet());
+  }
+
+  /// An operation with a live object could not be built on a client agent, or sent to a server.
+  @Test
+  void operationsArePlainData() {
+    assertThat(
+            classes()
+                .filter(type -> type.isAssignableTo(ROOT + "server.engine.operation.Operation"))
+                .filter(type -> !type.isInterface() && !isData(type, new HashSet<>()))
+                .map(OperationsTest::name))
+        .as("operations with a live object; get it from Context.capability instead")
+        .hasSameElementsAs(MAY_HOLD_OBJECTS.keySet());
+  }
+
+  @Test
+  void everyCapabilityThatIsLookedUpIsProvided() {
+    assertThat(classArguments("capability")).isNotEmpty().isSubsetOf(classArguments("provide"));
   }
 
   /// The log accepts encoded commands, which need none of the classes of the state.
@@ -242,17 +283,54 @@ class OperationsTest {
         .map(JavaAccess::getDescription);
   }
 
-  /// The objects with behaviour that operations receive, through their constructors or the engine.
-  private static Set<JavaClass> components() {
+  /// Whether a type consists only of values: records, enums, and our classes with `equals`.
+  private static boolean isData(JavaClass type, Set<JavaClass> seen) {
+    if (!seen.add(type)
+        || type.isPrimitive()
+        || type.isEnum()
+        || VALUES.matcher(name(type)).matches()) {
+      return true;
+    }
+    if (!type.getName().startsWith(ROOT)) {
+      return false;
+    }
+    if (type.isInterface()) {
+      return !type.getSubclasses().isEmpty()
+          && type.getSubclasses().stream().allMatch(it -> isData(it, seen));
+    }
+    return type.isRecord()
+        ? fields(type).flatMap(SharedReadsTest::comparedTypes).allMatch(it -> isData(it, seen))
+        : type.tryGetMethod("equals", Object.class).isPresent();
+  }
+
+  private static Stream<JavaField> fields(JavaClass type) {
+    return type.getFields().stream()
+        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC));
+  }
+
+  /// The class literals in the statements that call a method of the table of capabilities.
+  private static Set<JavaClass> classArguments(String method) {
+    Pattern tables =
+        Pattern.compile("server\\.(Server|engine\\.operation\\.(Capabilities|(Read)?Context))");
     return classes()
-        .filter(type ->
-            type.isAssignableTo(ROOT + "server.engine.operation.Operation")
-                || name(type).equals("server.engine.operation.Engine"))
-        .flatMap(type -> type.getFields().stream())
-        .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
-        .map(JavaField::getRawType)
-        .filter(
-            type -> name(type).startsWith("server.") && !name(type).startsWith("server.format."))
+        .flatMap(type -> type.getMethodCallsFromSelf().stream())
+        .filter(call ->
+            call.getName().equals(method) && tables.matcher(name(call.getTargetOwner())).matches())
+        .flatMap(call ->
+            call.getOrigin().getReferencedClassObjects().stream()
+                .filter(literal ->
+                    literal.getLineNumber() <= call.getLineNumber()
+                        && literal.getLineNumber() >= call.getLineNumber() - 1))
+        .map(ReferencedClassObject::getValue)
+        .collect(Collectors.toSet());
+  }
+
+  /// The objects with behaviour that operations get from their context.
+  private static Set<JavaClass> components() {
+    JavaClass engine = ArchitectureTest.CLASSES.get(ROOT + "server.engine.operation.Engine");
+    return Stream.concat(
+            classArguments("provide").stream(), fields(engine).map(JavaField::getRawType))
+        .filter(type -> name(type).startsWith("server."))
         .filter(type -> !type.isRecord() && !type.isEnum() && !type.isInterface())
         .collect(Collectors.toSet());
   }

@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -22,13 +21,10 @@ class SharedReadsTest {
           "DNS never waits, and has a cache of its own",
           "Changes",
           "each secondary datacenter sends another digest",
+          "InstanceChanges",
+          "is shared nevertheless: all requests to an agent use one ViewHistory",
           "PassingChanges",
           "is shared nevertheless: all requests to an agent use one PassingSets");
-
-  /// A server has one object of each of these types, so all of its reads have the same.
-  private static final Set<JavaClass> CAPABILITIES =
-      parts(ArchitectureTest.CLASSES.get("org.consulkv.server.Capabilities"))
-          .collect(Collectors.toSet());
 
   @Test
   void readsAreComparedByValue() {
@@ -46,7 +42,7 @@ class SharedReadsTest {
   }
 
   private static boolean hasValueEquality(JavaClass type, Set<JavaClass> seen) {
-    if (!seen.add(type) || type.isPrimitive() || type.isEnum() || CAPABILITIES.contains(type)) {
+    if (!seen.add(type) || type.isPrimitive() || type.isEnum()) {
       return true;
     }
     if (type.isArray() || type.getPackageName().equals("java.util.function")) {
@@ -73,7 +69,7 @@ class SharedReadsTest {
   }
 
   /// The JDK's containers compare their elements. Our own generic types have fields that say so.
-  private static Stream<JavaClass> comparedTypes(JavaField field) {
+  static Stream<JavaClass> comparedTypes(JavaField field) {
     JavaClass raw = field.getRawType();
     return raw.getPackageName().equals("java.util") && !raw.isArray()
         ? field.getAllInvolvedRawTypes().stream()

@@ -19,6 +19,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.security.acl.AclReplicator;
+import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.PrimaryDatacenter;
 import org.consulkv.server.security.acl.PrimaryDatacenter.Changes;
 import org.consulkv.server.security.acl.PrimaryDatacenter.ChangesRequest;
@@ -68,10 +69,9 @@ public final class ReplicationRpc implements PrimaryDatacenter {
     if (settings.secondary().isPresent()) {
       var client = new ReplicationRpc(router, settings.secondary().get().primary());
       server
-          .capabilities()
-          .aclResolver()
+          .capability(AclResolver.class)
           .connect(new PrimaryTokenCache(client, clock, timers, settings));
-      AclReplicator replicator = server.capabilities().aclReplicator();
+      AclReplicator replicator = server.capability(AclReplicator.class);
       replicator.connect(
           client, () -> tokens.secret(AgentTokens.Kind.REPLICATION), Thread::startVirtualThread);
       tokens.onChange(replicator::restart);

@@ -25,7 +25,6 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaOperations;
-import org.consulkv.server.mesh.ca.ServiceAuthority;
 
 /// Answers the calls to the certificate authority on a server.
 ///
@@ -37,22 +36,17 @@ final class CaRpcHandler {
   private static final Executor MAY_BLOCK = Thread::startVirtualThread;
 
   private final Gateway gateway;
-  private final ServiceAuthority authority;
+
   private final Router router;
 
   private final boolean enabled;
   private final CallAudit audit;
 
   /// @param enabled `connect.enabled`
-  CaRpcHandler(
-      Gateway gateway,
-      ServiceAuthority authority,
-      Router router,
-      boolean enabled,
-      CallAudit audit) {
+  CaRpcHandler(Gateway gateway, Router router, boolean enabled, CallAudit audit) {
     this.audit = audit;
     this.gateway = gateway;
-    this.authority = authority;
+
     this.router = router;
 
     this.enabled = enabled;
@@ -148,13 +142,13 @@ final class CaRpcHandler {
   private CompletableFuture<Bytes> run(String method, CaRequest request, Envelope envelope) {
     if (method.equals(CaCalls.ROOTS.name())) {
       return gateway
-          .execute(envelope, new CaOperations.GetOrCreate(authority))
+          .execute(envelope, new CaOperations.GetOrCreate())
           .thenApply(CaCalls.ROOTS::encodeResponse);
     }
     Action<CaClient.Signed> sign =
         method.equals(CaCalls.SIGN_LEAF.name())
-            ? new CaOperations.SignLeaf(authority, request.subject(), request.publicKey())
-            : new CaOperations.SignIntermediate(authority, request.subject(), request.publicKey());
+            ? new CaOperations.SignLeaf(request.subject(), request.publicKey())
+            : new CaOperations.SignIntermediate(request.subject(), request.publicKey());
     return gateway.execute(envelope, sign).thenApply(CaMessages::encode);
   }
 }

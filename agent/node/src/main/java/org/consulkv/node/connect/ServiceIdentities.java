@@ -3,6 +3,7 @@ package org.consulkv.node.connect;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.consulkv.config.AgentConfig;
@@ -17,6 +18,7 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.mesh.ca.CaClient;
@@ -71,14 +73,17 @@ public final class ServiceIdentities implements AutoCloseable {
                       it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
               clock,
               random);
-      server.get().capabilities().snapshots().convertAuthorityWith(connect.caEncryption());
+      server.get().provide(ServiceAuthority.class, authority);
+      server
+          .get()
+          .capability(SnapshotOperations.class)
+          .convertAuthorityWith(connect.caEncryption());
       maintenance = new CaMaintenance(authority, primary, creation(config), timers, mayBlock);
       if (connect.enabled()) {
         maintenance.start();
       }
       var handler =
-          new CaRpcHandler(
-              server.get().gateway(), authority, router, connect.enabled(), methods.audit());
+          new CaRpcHandler(server.get().gateway(), router, connect.enabled(), methods.audit());
       handler.addTo(methods);
       client =
           new CaRpcClient(
@@ -153,17 +158,9 @@ public final class ServiceIdentities implements AutoCloseable {
     return leaves;
   }
 
-  /// @throws IllegalStateException on a client agent, which forwards the requests that need it
-  public ServiceAuthority authority() {
-    if (authority == null) {
-      throw new IllegalStateException("a client agent has no certificate authority");
-    }
-    return authority;
-  }
-
   /// As [ServiceAuthority#certifiesAgent]; only on a server.
   public boolean certifiesAgent(List<X509Certificate> chain) {
-    return authority().certifiesAgent(chain);
+    return Objects.requireNonNull(authority).certifiesAgent(chain);
   }
 
   /// When the active root expires. Empty on a client agent, and before the authority exists.

@@ -36,6 +36,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.operator.ScheduleStatus;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.jspecify.annotations.Nullable;
@@ -294,12 +295,12 @@ public final class DiagnosticsCollector implements Diagnostics {
   }
 
   private static Backups backups(Server server) {
-    ScheduleStatus schedule = server.capabilities().snapshots().schedule();
+    ScheduleStatus schedule = server.capability(SnapshotOperations.class).schedule();
     ScheduleStatus.Attempt last = schedule.last();
     long latest =
         Stream.concat(
                 schedule.files().stream().map(ScheduleStatus.File::time),
-                server.capabilities().snapshots().lastSaved().stream())
+                server.capability(SnapshotOperations.class).lastSaved().stream())
             .mapToLong(Instant::toEpochMilli)
             .max()
             .orElse(0);

@@ -64,9 +64,7 @@ public record ClusterLoad(String node, Optional<Server> server, ServerLinks link
   }
 
   private static CompletableFuture<List<CallerRates>> callers(Server server, String token) {
-    return server
-        .gateway()
-        .execute(CallWorkers.envelope(token), new LoadOperations.Callers(server.load()));
+    return server.gateway().execute(CallWorkers.envelope(token), new LoadOperations.Callers());
   }
 
   private static Report sum(Stream<Answer> answers) {

@@ -79,6 +79,7 @@ public final class MaintenanceRelay implements Maintenance.Agents {
 
   /// Starts to accept tickets and, on a server, the calls that redeem them.
   public void start(ClusterMembership cluster, RpcMethods methods, Optional<NodeClaims> claims) {
+    server.ifPresent(it -> it.provide(Maintenance.Agents.class, this));
     cluster.onQuery(QUERY, this::received);
     if (claims.isPresent()) {
       serve(

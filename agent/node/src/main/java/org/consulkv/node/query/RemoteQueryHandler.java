@@ -20,11 +20,9 @@ public final class RemoteQueryHandler {
   private static final int MAX_REQUEST_BYTES = 32 << 10;
 
   private final Gateway gateway;
-  private final PreparedQueries queries;
 
-  public RemoteQueryHandler(Gateway gateway, PreparedQueries queries) {
+  public RemoteQueryHandler(Gateway gateway) {
     this.gateway = gateway;
-    this.queries = queries;
   }
 
   public void addTo(RpcMethods services) {
@@ -39,7 +37,7 @@ public final class RemoteQueryHandler {
     return gateway
         .read(
             CallWorkers.envelope(PreparedQueries.token(call.query(), options)),
-            new QueryOperations.ExecuteRemote(queries, call.query(), options),
+            new QueryOperations.ExecuteRemote(call.query(), options),
             QueryOptions.STALE)
         .thenApplyAsync(
             found ->

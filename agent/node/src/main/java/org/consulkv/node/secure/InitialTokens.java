@@ -63,12 +63,7 @@ final class InitialTokens {
 
   /// See [TokenWrites.ReserveBootstrap].
   static void reserveBootstrap(Server server, String secret) {
-    server
-        .gateway()
-        .execute(
-            Envelope.ofSystem(),
-            new TokenWrites.ReserveBootstrap(server.capabilities().bootstrap(), secret))
-        .join();
+    server.gateway().execute(Envelope.ofSystem(), new TokenWrites.ReserveBootstrap(secret)).join();
   }
 
   private CompletableFuture<Duration> step() {
@@ -121,7 +116,7 @@ final class InitialTokens {
           new NewToken(
               "", agentSecret, description, List.of(), grants, false, "", "", Duration.ZERO, null));
     }
-    return new TokenWrites.Bootstrap(server.capabilities().bootstrap(), 0, managementSecret);
+    return new TokenWrites.Bootstrap(0, managementSecret);
   }
 
   /// A stale read of one row never waits.

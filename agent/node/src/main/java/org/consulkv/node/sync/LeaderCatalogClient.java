@@ -74,8 +74,6 @@ public final class LeaderCatalogClient implements CatalogClient {
         server
             .gateway()
             .execute(
-                CallWorkers.envelope(token),
-                new CoordinateOperations.Update(
-                    server.capabilities().coordinates(), coordinate, true));
+                CallWorkers.envelope(token), new CoordinateOperations.Update(coordinate, true));
   }
 }

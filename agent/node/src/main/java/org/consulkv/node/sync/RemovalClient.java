@@ -71,7 +71,7 @@ public record RemovalClient(
   private static CompletableFuture<Held> onLeader(
       Server server, Router router, HeldQuery query, Envelope arrival, Envelope caller) {
     var forwarded = new HeldQuery(query.services(), query.token(), true);
-    var operation = new HeldServices(server.capabilities().removals(), query.services());
+    var operation = new HeldServices(query.services());
     Envelope anonymous = CallWorkers.envelope("");
     return CallForward.onLeader(
             server.gateway(),

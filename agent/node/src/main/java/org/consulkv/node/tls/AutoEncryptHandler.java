@@ -40,7 +40,7 @@ public final class AutoEncryptHandler {
   private static final int MAX_NODE_NAME = 255;
 
   private final Server server;
-  private final CertificateAuthority authority;
+
   private final NodeClaims claims;
   private final AgentTls tls;
   private final RpcTls.ServerName serverName;
@@ -52,7 +52,7 @@ public final class AutoEncryptHandler {
     this.claims = claims;
     this.tls = tls;
     serverName = ServerNames.of(node);
-    authority = server.startAutoEncrypt(clock, () -> tls.autoEncrypt().caGeneration(), tls::trust);
+    server.startAutoEncrypt(clock, () -> tls.autoEncrypt().caGeneration(), tls::trust);
   }
 
   public void addTo(RpcMethods methods) {
@@ -91,8 +91,7 @@ public final class AutoEncryptHandler {
       throw refused(String.valueOf(e.getMessage()));
     }
     var sign =
-        new CertificateAuthority.Sign(
-            authority, request.node(), contents(request), request.publicKey());
+        new CertificateAuthority.Sign(request.node(), contents(request), request.publicKey());
     return claims
         .requireCertifiable(
             caller, request.node(), member -> member.mayHaveRequested(request.publicKey()))

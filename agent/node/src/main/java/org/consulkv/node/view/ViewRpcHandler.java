@@ -211,7 +211,7 @@ public final class ViewRpcHandler {
               .gateway()
               .read(
                   envelope,
-                  new CurrentView<>(subject, server.capabilities().views()),
+                  new CurrentView<>(subject),
                   notOlder().blocking(seen, Duration.ofMillis(millis)));
       // The read notices only later changes of permissions. The agent's next call finds this one.
       if (isCurrent && !read.isDone() && before.unchanged().isEmpty() && read.cancel(false)) {

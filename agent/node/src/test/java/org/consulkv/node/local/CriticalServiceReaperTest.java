@@ -126,11 +126,7 @@ class CriticalServiceReaperTest {
         .update(RemovalBrake.Kind.INSTANCES, List.of(new RemovalBrake.Group("web", 9, 10)));
     agent.time.advance(Duration.ofMinutes(2));
     Envelope anonymous = Envelope.of(Caller.unauthenticated(AuditTrail.NONE), Runnable::run);
-    assertThat(
-            agent
-                .server
-                .gateway()
-                .execute(anonymous, new HeldServices(agent.removals, List.of("web"))))
+    assertThat(agent.server.gateway().execute(anonymous, new HeldServices(List.of("web"))))
         .isCompleted();
 
     agent.time.advance(Duration.ofMinutes(177));

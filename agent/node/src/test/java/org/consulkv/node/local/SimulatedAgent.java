@@ -135,7 +135,7 @@ public final class SimulatedAgent {
     public CompletableFuture<Held> held(List<String> services) {
       return server
           .gateway()
-          .execute(Envelope.ofSystem(), new RemovalOperations.HeldServices(removals, services));
+          .execute(Envelope.ofSystem(), new RemovalOperations.HeldServices(services));
     }
   }
 

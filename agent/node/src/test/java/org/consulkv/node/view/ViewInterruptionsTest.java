@@ -62,7 +62,7 @@ class ViewInterruptionsTest {
     var read = new RecordedRead<View<KvEntry>>(servers.executor, _ -> {});
     new ViewReads(views, servers.executor, Account.ofSlots(1 << 30))
         .read(
-            new CurrentView<>(KEYS, null),
+            new CurrentView<>(KEYS),
             TOKEN,
             new Demand(level, QueryOptions.ANY_AGE, true, Duration.ofSeconds(3)),
             QueryOptions.STALE.blocking(index, Duration.ofMinutes(10)),

@@ -242,7 +242,7 @@ class ViewsModelTest {
                 }
               });
       reads.read(
-          new CurrentView<>(subject, null),
+          new CurrentView<>(subject),
           Writes.secret(token),
           new Demand(
               level, QueryOptions.ANY_AGE, blocks || level != Level.STALE, Duration.ofSeconds(3)),

@@ -79,7 +79,7 @@ class ViewsTest {
   private RecordedRead<View<Health>> watch(ViewReads reads, Level level, long index) {
     var read = new RecordedRead<View<Health>>(servers.executor, _ -> {});
     reads.read(
-        new CurrentView<>(WEB, null),
+        new CurrentView<>(WEB),
         TOKEN,
         demand(level),
         QueryOptions.STALE.blocking(index, Duration.ofMinutes(10)),

@@ -74,10 +74,7 @@ final class AclMethods {
     methods
         .query(
             "ACL.ReplicationStatus",
-            call ->
-                call.run(
-                    new ReplicationStatus.Get(call.capabilities().aclReplicator()),
-                    ReplicationStatus.JSON::write))
+            call -> call.run(new ReplicationStatus.Get(), ReplicationStatus.JSON::write))
         .open();
     methods.query("ACL.Authorize", AclMethods::authorize);
     if (!methods.agent.config().acl().enabled()) {
@@ -257,10 +254,7 @@ final class AclMethods {
 
   private static CompletableFuture<Answer> bootstrap(Call call) {
     var bootstrap =
-        new BootstrapReset(
-            call.capabilities().bootstrap(),
-            call.agent().config().process().dataDir(),
-            call.text("BootstrapSecret"));
+        new BootstrapReset(call.agent().config().process().dataDir(), call.text("BootstrapSecret"));
     return call.answer(call.run(bootstrap), AclJson.BOOTSTRAP_TOKEN::write);
   }
 
@@ -384,7 +378,6 @@ final class AclMethods {
             call ->
                 call.run(
                     new LoginOperations.Login(
-                        call.capabilities().authMethods(),
                         call.decode(call.fields("Auth"), LoginOperations.Credentials.JSON::read),
                         call.sent.agent().ip()),
                     AclJson.TOKEN::write))

@@ -30,7 +30,6 @@ import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
-import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -362,10 +361,6 @@ final class Call extends CallRequest implements Admission {
 
   Gateway gateway() {
     return methods.server.gateway();
-  }
-
-  Capabilities capabilities() {
-    return methods.server.capabilities();
   }
 
   Envelope envelope() {

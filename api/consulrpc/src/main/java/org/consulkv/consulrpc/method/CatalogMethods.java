@@ -281,7 +281,6 @@ final class CatalogMethods {
         call ->
             call.run(
                     new CoordinateOperations.Update(
-                        call.capabilities().coordinates(),
                         call.decode(
                             call.only("Node", "Segment", "Coord"), CoordinateJson.NODE::read),
                         false))

@@ -16,7 +16,6 @@ import org.consulkv.server.mesh.ca.CaJson;
 import org.consulkv.server.mesh.ca.CaOperations;
 import org.consulkv.server.mesh.ca.IssuedLeaf;
 import org.consulkv.server.mesh.ca.LeafRequest;
-import org.consulkv.server.mesh.ca.ServiceAuthority;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The certificate authority, and the methods that sign certificates for Consul's agents and their
@@ -43,7 +42,6 @@ final class CertificateMethods {
         call ->
             call.run(
                     new CaOperations.Configure(
-                        authority(call),
                         call.decode(call.fields("Config"), CaJson.CONFIGURATION::read)))
                 .thenApply(Answer::nothing));
     methods.write("ConnectCA.Sign", call -> sign(call, false).thenApply(Answer::value));
@@ -58,13 +56,13 @@ final class CertificateMethods {
         .onArrival(CertificateMethods::requireAutoEncrypt);
   }
 
-  private static ServiceAuthority authority(Call call) {
+  private static void requireEnabled(Call call) {
     ServiceIdentities.requireEnabled(call.agent().config().connect());
-    return call.agent().identities().authority();
   }
 
   static CompletableFuture<?> whenCreated(Call call) {
-    return call.follow(CaOperations.whenCreated(call.gateway(), call.envelope(), authority(call)));
+    requireEnabled(call);
+    return call.follow(CaOperations.whenCreated(call.gateway(), call.envelope()));
   }
 
   private static CompletableFuture<Answer> roots(Call call) {
@@ -72,7 +70,7 @@ final class CertificateMethods {
   }
 
   private static CompletableFuture<Answer> sign(Call call, boolean onlyAgents) {
-    ServiceAuthority authority = authority(call);
+    requireEnabled(call);
     if (call.text("CSR").length() > SigningRequest.MAX_CHARACTERS) {
       throw new ApiException(
           ErrorKind.TOO_LARGE, "CSR: longer than " + SigningRequest.MAX_CHARACTERS + " characters");
@@ -83,7 +81,7 @@ final class CertificateMethods {
     }
     var sign =
         new CaOperations.SignRequest(
-            authority, request, ServerNames.of(call.agent().config().node()).domain());
+            request, ServerNames.of(call.agent().config().node()).domain());
     CompletableFuture<?> permitted =
         request.forAgent()
             ? call.follow(requireCertifiable(call, request.name()))

@@ -27,7 +27,6 @@ import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.keyvalue.session.SessionOperations;
-import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.server.keyvalue.txn.TxnBody;
 import org.consulkv.server.keyvalue.txn.TxnJson;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
@@ -125,7 +124,7 @@ final class KvMethods {
   }
 
   private static CompletableFuture<Boolean> put(Call call, KvCommand.ValueWrite write) {
-    return call.run(new KvWrites.Put(call.capabilities().lockDelays(), write))
+    return call.run(new KvWrites.Put(write))
         .thenApply(outcome -> !(outcome instanceof KvOutcome.Refused));
   }
 
@@ -140,8 +139,7 @@ final class KvMethods {
           TxnCommand transaction = transaction(call, body);
           long startNanos = System.nanoTime();
           // One that was rolled back has `Errors`, and is no failure.
-          var outcome =
-              call.run(new TxnOperations.Run(call.capabilities().transactions(), transaction));
+          var outcome = call.run(new TxnOperations.Run(transaction));
           return call.answer(outcome, TxnJson::written)
               .exceptionallyCompose(failure ->
                   CompletableFuture.failedFuture(
@@ -197,20 +195,18 @@ final class KvMethods {
 
   private static CompletableFuture<JsonNode> changeSession(Call call) {
     ObjectNode session = call.fields("Session");
-    Sessions sessions = call.capabilities().sessions();
+
     return switch (call.text("Op")) {
       case "create" -> {
         NewSession wanted =
             call.decode(
                 withoutDefaults(session),
                 fields -> SessionJson.REQUEST.readOver(NewSession.of(call.node("")), fields));
-        yield call.run(new SessionOperations.Create(sessions, wanted))
+        yield call.run(new SessionOperations.Create(wanted))
             .thenApply(id -> TextNode.valueOf(id.text()));
       }
       case "destroy" ->
-          call.run(
-                  new SessionOperations.Destroy(
-                      sessions, Call.required(session.path("ID"), "Session.ID")))
+          call.run(new SessionOperations.Destroy(Call.required(session.path("ID"), "Session.ID")))
               .thenApply(Answer::nothing);
       default -> throw call.unknown("Op");
     };
@@ -229,7 +225,7 @@ final class KvMethods {
   /// A missing session is no failure.
   private static CompletableFuture<ObjectNode> renew(Call call) {
     CompletableFuture<List<Session>> renewed =
-        call.run(new SessionOperations.Renew(call.capabilities().sessions(), session(call)))
+        call.run(new SessionOperations.Renew(session(call)))
             .thenApply(List::of)
             .exceptionallyCompose(failure ->
                 AsyncErrors.cause(failure) instanceof ApiException error

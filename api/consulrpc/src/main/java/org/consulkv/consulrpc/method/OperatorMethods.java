@@ -13,7 +13,6 @@ import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
 import org.consulkv.node.event.UserEvent;
-import org.consulkv.server.Capabilities;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.autopilot.AutopilotOperations;
 import org.consulkv.server.cluster.autopilot.ClusterHealth;
@@ -36,17 +35,13 @@ final class OperatorMethods {
   private OperatorMethods() {}
 
   static void addTo(Methods methods) {
-    Capabilities server = methods.server.capabilities();
-    RaftOperations raft = server.raft();
+
     methods
         .query(
-            "Status.Leader",
-            call -> call.run(new RaftOperations.Leader(raft), JsonTypes.TEXT::write))
+            "Status.Leader", call -> call.run(new RaftOperations.Leader(), JsonTypes.TEXT::write))
         .open();
     methods
-        .query(
-            "Status.Peers",
-            call -> call.run(new RaftOperations.Peers(raft), JsonTypes.TEXTS::write))
+        .query("Status.Peers", call -> call.run(new RaftOperations.Peers(), JsonTypes.TEXTS::write))
         .open();
     var unknown = new UnknownFields("Internal.EventFire", Shapes.of("Event"));
     methods.write("Internal.EventFire", call -> fire(call, unknown)).onAnyServer();
@@ -55,33 +50,25 @@ final class OperatorMethods {
     methods.write(
         "Operator.RaftRemovePeerByID",
         call ->
-            call.run(new RaftOperations.Remove(raft, call.text("ID"), ""))
-                .thenApply(Answer::nothing));
+            call.run(new RaftOperations.Remove(call.text("ID"), "")).thenApply(Answer::nothing));
     methods.write(
         "Operator.RaftRemovePeerByAddress",
         call ->
-            call.run(new RaftOperations.Remove(raft, "", call.text("Address")))
+            call.run(new RaftOperations.Remove("", call.text("Address")))
                 .thenApply(Answer::nothing));
     methods.query(
         "Operator.AutopilotGetConfiguration",
-        call ->
-            call.run(
-                new AutopilotOperations.Configuration(server.autopilotConfig()),
-                AutopilotJson.CONFIG::write));
+        call -> call.run(new AutopilotOperations.Configuration(), AutopilotJson.CONFIG::write));
     methods.write("Operator.AutopilotSetConfiguration", OperatorMethods::configure);
     methods.query(
         "Operator.ServerHealth",
         call ->
-            call.answer(
-                    call.run(new AutopilotOperations.Health(server.autopilot())),
-                    AutopilotJson.HEALTH::write)
+            call.answer(call.run(new AutopilotOperations.Health()), AutopilotJson.HEALTH::write)
                 .thenApply(answer -> health(answer.tree())));
     methods.query(
         "Operator.AutopilotState",
         call ->
-            call.answer(
-                    call.run(new AutopilotOperations.State(server.autopilot())),
-                    AutopilotJson.STATE::write)
+            call.answer(call.run(new AutopilotOperations.State()), AutopilotJson.STATE::write)
                 .thenApply(answer -> state(answer.tree())));
     methods.query("Operator.Usage", UsageMethod::answer);
   }
@@ -136,17 +123,15 @@ final class OperatorMethods {
   /// Agents of Consul 1.16 show how far each server lags. Only the leader knows that, and a stale
   /// read must work without one.
   private static CompletableFuture<JsonNode> raftConfiguration(Call call) {
-    Capabilities server = call.capabilities();
+
     CompletableFuture<JsonNode> configuration =
-        call.answer(
-                call.run(new RaftOperations.Configuration(server.raft())),
-                RaftConfiguration.JSON::write)
+        call.answer(call.run(new RaftOperations.Configuration()), RaftConfiguration.JSON::write)
             .thenApply(Answer::tree);
     if (call.flag("AllowStale") || !call.isAtLeast(ConsulRelease.line(16))) {
       return configuration;
     }
     return configuration.thenCompose(reply ->
-        call.run(new AutopilotOperations.Health(server.autopilot()))
+        call.run(new AutopilotOperations.Health())
             .thenApply(health -> withLastIndexes(reply, health)));
   }
 
@@ -166,9 +151,7 @@ final class OperatorMethods {
             : OptionalLong.empty();
     var config = call.decode(call.fields("Config"), AutopilotJson.CONFIG::read);
     return call.run(
-        new AutopilotOperations.Configure(
-            call.capabilities().autopilotConfig(), config, expectedIndex),
-        JsonTypes.FLAG::write);
+        new AutopilotOperations.Configure(config, expectedIndex), JsonTypes.FLAG::write);
   }
 
   private static JsonNode health(JsonNode health) {

@@ -43,7 +43,7 @@ final class QueryMethods {
         "PreparedQuery.Explain",
         call ->
             call.answer(
-                    call.run(new QueryOperations.Explain(call.capabilities().queries(), name(call)))
+                    call.run(new QueryOperations.Explain(name(call)))
                         .thenApply(found ->
                             found.stream().findFirst().orElseThrow(QueryMethods::notFound)),
                     QueryJson.QUERY::write)
@@ -63,9 +63,7 @@ final class QueryMethods {
       case "create" ->
           call.run(
                   new QueryOperations.Create(
-                      call.capabilities().queries(),
-                      id.asText(),
-                      call.decode(fields, QueryJson.QUERY::read)))
+                      id.asText(), call.decode(fields, QueryJson.QUERY::read)))
               .thenApply(created -> TextNode.valueOf(created.text()));
       case "update" ->
           call.run(
@@ -104,8 +102,7 @@ final class QueryMethods {
             source.path("Ip").asText(call.sent.agent().ip()),
             call.secret());
     return call.answer(
-            call.run(
-                    new QueryOperations.Execute(call.capabilities().queries(), name(call), options))
+            call.run(new QueryOperations.Execute(name(call), options))
                 .thenApply(found -> found.orElseThrow(QueryMethods::notFound)),
             RESULT::write)
         .thenApply(Answer::inline);

@@ -132,12 +132,12 @@ final class SnapshotMethod implements Snapshots {
 
     private void run(Envelope envelope) {
       Gateway gateway = methods.server.gateway();
-      SnapshotOperations snapshots = methods.server.capabilities().snapshots();
+
       CompletableFuture<Outcome> result;
       if (request.restores()) {
         var restore =
             new SnapshotOperations.Restore(
-                snapshots, archive, methods.agent.config().process().spool(), false);
+                archive, methods.agent.config().process().spool(), false);
         result =
             gateway
                 .execute(envelope, restore)
@@ -147,7 +147,7 @@ final class SnapshotMethod implements Snapshots {
             gateway
                 .execute(
                     envelope,
-                    new SnapshotOperations.Save(snapshots, false),
+                    new SnapshotOperations.Save(false),
                     request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
                 .thenApply(export -> to -> save(export.archive(), envelope, to));
       }

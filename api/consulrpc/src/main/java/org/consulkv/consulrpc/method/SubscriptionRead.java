@@ -42,7 +42,7 @@ final class SubscriptionRead {
             call.field("Permissions").asLong(),
             call.field("Index").asLong());
     return call.readPart(
-            new CurrentView<>(subject, call.capabilities().views()),
+            new CurrentView<>(subject),
             view -> {
               Position base = base(view, sent);
               return view.shared(

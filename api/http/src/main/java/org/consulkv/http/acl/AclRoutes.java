@@ -60,10 +60,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
         .on(
             "GET",
             Guard.NONE,
-            request ->
-                request.respond(
-                    new ReplicationStatus.Get(request.capabilities().aclReplicator()),
-                    ReplicationStatus.JSON))
+            request -> request.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
         .describe(
             "readAclReplication",
             "Read the state of the replication from the primary datacenter",
@@ -100,9 +97,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
         request.rawBody().length == 0
             ? ""
             : AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
-    request.respond(
-        new BootstrapReset(request.capabilities().bootstrap(), dataDir, secret),
-        AclJson.BOOTSTRAP_TOKEN);
+    request.respond(new BootstrapReset(dataDir, secret), AclJson.BOOTSTRAP_TOKEN);
   }
 
   private static void authorize(ApiRequest request) {

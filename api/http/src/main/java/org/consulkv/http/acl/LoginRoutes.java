@@ -58,25 +58,17 @@ final class LoginRoutes {
 
   private static void login(ApiRequest request) {
     var given = body(request, LoginOperations.Credentials.JSON, MALFORMED_BODY);
-    request.respond(
-        new LoginOperations.Login(request.capabilities().authMethods(), given, request.clientIp()),
-        AclJson.TOKEN);
+    request.respond(new LoginOperations.Login(given, request.clientIp()), AclJson.TOKEN);
   }
 
   private static void begin(ApiRequest request) {
     var given = body(request, LoginOperations.OidcStart.JSON, MALFORMED_BODY);
-    request.respond(
-        new LoginOperations.BeginOidc(
-            request.capabilities().authMethods(), given, request.clientIp()),
-        AUTH_URL);
+    request.respond(new LoginOperations.BeginOidc(given, request.clientIp()), AUTH_URL);
   }
 
   private static void complete(ApiRequest request) {
     var given = body(request, LoginOperations.OidcCallback.JSON, MALFORMED_BODY);
-    request.respond(
-        new LoginOperations.CompleteOidc(
-            request.capabilities().authMethods(), given, request.clientIp()),
-        AclJson.TOKEN);
+    request.respond(new LoginOperations.CompleteOidc(given, request.clientIp()), AclJson.TOKEN);
   }
 
   private static void providers(ApiRequest request) {

@@ -202,7 +202,7 @@ public final class AgentRoutes {
       throw ApiRequest.badRequest("this is a client agent; probe /v1/status/leader instead");
     }
     request.run(
-        new Readiness.Probe(request.capabilities().raft(), agent.awaitsInitialTokens()),
+        new Readiness.Probe(agent.awaitsInitialTokens()),
         readiness ->
             request.send(
                 request.reply(readiness.ready() ? 200 : 503).plainText(readiness.description())));

@@ -104,7 +104,7 @@ public final class HealthRoutes {
 
   private static void removalBrake(ApiRequest request) {
     request.run(
-        new RemovalOperations.Status(request.capabilities().removals()),
+        new RemovalOperations.Status(),
         report -> request.json(json -> RemovalOperations.Report.JSON.write(json, report)));
   }
 

@@ -20,10 +20,9 @@ import org.consulkv.state.catalog.CatalogCommand;
 /// The writes of `/v1/catalog`.
 public final class RegisterRoutes {
   private final String datacenter;
-  private final Maintenance.Agents agents;
 
-  public RegisterRoutes(String datacenter, Maintenance.Agents agents) {
-    this.agents = agents;
+  public RegisterRoutes(String datacenter) {
+
     this.datacenter = datacenter;
   }
 
@@ -75,8 +74,7 @@ public final class RegisterRoutes {
             request.restText(),
             service.orElse(""),
             enable(request),
-            request.query().first(Parameter.REASON),
-            agents);
+            request.query().first(Parameter.REASON));
     request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
   }
 

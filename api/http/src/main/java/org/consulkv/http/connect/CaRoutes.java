@@ -5,7 +5,6 @@ import static org.consulkv.http.connect.ConnectRequests.guarded;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -22,7 +21,6 @@ import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.server.mesh.ca.CaConfiguration;
 import org.consulkv.server.mesh.ca.CaJson;
 import org.consulkv.server.mesh.ca.CaOperations;
-import org.consulkv.server.mesh.ca.ServiceAuthority;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The roots and the configuration of the certificate authority for services.
@@ -32,12 +30,9 @@ public final class CaRoutes {
       ResponseFormat.json(CaJson.CONFIGURATION::write);
 
   private final ReadHandler reading;
-  private final Supplier<ServiceAuthority> authority;
 
-  /// @param authority fails on a client agent, which forwards these requests
-  public CaRoutes(ReadHandler reading, Supplier<ServiceAuthority> authority) {
+  public CaRoutes(ReadHandler reading) {
     this.reading = reading;
-    this.authority = authority;
   }
 
   public void addTo(Routes routes) {
@@ -67,8 +62,7 @@ public final class CaRoutes {
   /// Runs the step when the authority exists. The leader creates a missing one.
   void whenCreated(ApiRequest request, Runnable step) {
     request.follow(
-        CaOperations.whenCreated(request.api().gateway(), request.envelope(), authority.get()),
-        _ -> step.run());
+        CaOperations.whenCreated(request.api().gateway(), request.envelope()), _ -> step.run());
   }
 
   private void configuration(ApiRequest request) {
@@ -80,7 +74,7 @@ public final class CaRoutes {
 
   private void configure(ApiRequest request) {
     var wanted = request.decode(ConnectRequests.UNDECODABLE, CaJson.CONFIGURATION::read);
-    request.run(new CaOperations.Configure(authority.get(), wanted), _ -> request.ok());
+    request.run(new CaOperations.Configure(wanted), _ -> request.ok());
   }
 
   private void roots(ApiRequest request) {

@@ -91,9 +91,7 @@ public final class CoordinateRoutes {
 
   private void update(ApiRequest request) {
     UpdateBody body = request.decode(UPDATE::read);
-    var update =
-        new CoordinateOperations.Update(
-            request.capabilities().coordinates(), body.coordinate(), false);
+    var update = new CoordinateOperations.Update(body.coordinate(), false);
     request.caller().audit().concerns(update::resources); // also if it is forwarded
     request.addressTo(body.datacenter());
     request.run(update, _ -> request.ok());

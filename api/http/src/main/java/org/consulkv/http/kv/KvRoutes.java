@@ -295,13 +295,7 @@ public final class KvRoutes {
       write = new KvCommand.Set(key, value, flags);
     }
     boolean reportsFence = !ttl.isZero() || query.has(Parameter.DETAILS);
-    var put =
-        new KvWrites.Put(
-            request.capabilities().lockDelays(),
-            write,
-            ttl,
-            reportsFence,
-            BindingReader.fromParameters(request));
+    var put = new KvWrites.Put(write, ttl, reportsFence, BindingReader.fromParameters(request));
     request.run(put, outcome -> answerPut(request, outcome));
   }
 
@@ -346,10 +340,7 @@ public final class KvRoutes {
     String status = query.value(Parameter.STATUS).orElse("passing");
     request.run(
         new KeyCheckOperations.Heartbeat(
-            request.capabilities().keyChecks(),
-            new Key(request.rest()),
-            status,
-            query.first(Parameter.NOTE)),
+            new Key(request.rest()), status, query.first(Parameter.NOTE)),
         _ -> request.json(json -> json.writeBoolean(true)));
   }
 

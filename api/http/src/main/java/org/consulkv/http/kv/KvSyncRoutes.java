@@ -48,7 +48,6 @@ record KvSyncRoutes(long maxValueBytes) {
 
     request.respond(
         new KvSync(
-            request.capabilities().syncs(),
             new Key(request.rest()),
             cas,
             query.first(Parameter.MESSAGE),

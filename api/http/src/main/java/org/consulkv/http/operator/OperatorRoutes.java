@@ -6,7 +6,6 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.OptionalLong;
-import java.util.function.Function;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -16,7 +15,6 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.server.Capabilities;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.cluster.autopilot.AutopilotOperations;
 import org.consulkv.server.cluster.operator.RaftConfiguration;
@@ -44,8 +42,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             Guard.OPERATOR_READ,
-            query(
-                server -> new RaftOperations.Configuration(server.raft()), RaftConfiguration.JSON))
+            query(new RaftOperations.Configuration(), RaftConfiguration.JSON))
         .describe(
             "readRaftConfiguration",
             "List the members of the Raft group",
@@ -83,9 +80,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             Guard.of("operator:read", _ -> AutopilotOperations.READ),
-            query(
-                server -> new AutopilotOperations.Configuration(server.autopilotConfig()),
-                AutopilotJson.CONFIG))
+            query(new AutopilotOperations.Configuration(), AutopilotJson.CONFIG))
         .describe(
             "readAutopilot", "Read the settings of autopilot", ApiType.AUTOPILOT_CONFIGURATION)
         .takes(Parameter.STALE, Parameter.CONSISTENT)
@@ -109,10 +104,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on(
             "GET",
             Guard.LEFT_TO_OPERATION,
-            request ->
-                request.respond(
-                    new AutopilotOperations.State(request.capabilities().autopilot()),
-                    AutopilotJson.STATE))
+            request -> request.respond(new AutopilotOperations.State(), AutopilotJson.STATE))
         .describe(
             "readAutopilotState",
             "Read the roles and health of the servers",
@@ -120,31 +112,25 @@ public record OperatorRoutes(ReadHandler reading) {
         .documentsPermission("operator:read");
   }
 
-  private <R> Route.Endpoint query(Function<Capabilities, Action<R>> action, JsonType<R> type) {
+  private <R> Route.Endpoint query(Action<R> action, JsonType<R> type) {
     return request -> {
       var options = new ReadOptions(ReadOptions.of(request).consistency(), 0, Duration.ZERO);
 
       reading.run(
-          request,
-          options,
-          action.apply(request.capabilities()),
-          (result, _) -> request.json(json -> type.write(json, result)));
+          request, options, action, (result, _) -> request.json(json -> type.write(json, result)));
     };
   }
 
   private static void removePeer(ApiRequest request) {
     request.run(
         new RaftOperations.Remove(
-            request.capabilities().raft(),
-            request.query().first(Parameter.ID),
-            request.query().first(Parameter.ADDRESS)),
+            request.query().first(Parameter.ID), request.query().first(Parameter.ADDRESS)),
         _ -> request.ok());
   }
 
   private static void transferLeader(ApiRequest request) {
     request.run(
-        new RaftOperations.TransferLeader(
-            request.capabilities().raft(), request.query().first(Parameter.ID)),
+        new RaftOperations.TransferLeader(request.query().first(Parameter.ID)),
         _ -> request.json(json -> FLAG.inside("Success").write(json, true)));
   }
 
@@ -152,11 +138,7 @@ public record OperatorRoutes(ReadHandler reading) {
     AutopilotConfig config =
         request.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
     request.respond(
-        new AutopilotOperations.Configure(
-            request.capabilities().autopilotConfig(),
-            config,
-            cas(request.query().first(Parameter.CAS))),
-        FLAG);
+        new AutopilotOperations.Configure(config, cas(request.query().first(Parameter.CAS))), FLAG);
   }
 
   private static OptionalLong cas(String text) {
@@ -172,7 +154,7 @@ public record OperatorRoutes(ReadHandler reading) {
 
   private static void health(ApiRequest request) {
     request.run(
-        new AutopilotOperations.Health(request.capabilities().autopilot()),
+        new AutopilotOperations.Health(),
         health ->
             request.json(
                 request.reply(health.healthy() ? 200 : UNHEALTHY),

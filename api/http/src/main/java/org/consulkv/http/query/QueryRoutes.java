@@ -141,9 +141,7 @@ public final class QueryRoutes {
 
   private void create(ApiRequest request) {
     request.run(
-        body(
-            request,
-            (id, query) -> new QueryOperations.Create(request.capabilities().queries(), id, query)),
+        body(request, (id, query) -> new QueryOperations.Create(id, query)),
         id -> request.json(json -> TEXT.inside("ID").write(json, id.text())));
   }
 
@@ -160,8 +158,7 @@ public final class QueryRoutes {
 
   private void explain(ApiRequest request) {
     ReadOptions options = reading.options(request);
-    var explain =
-        new QueryOperations.Explain(request.capabilities().queries(), name(request, EXPLAIN));
+    var explain = new QueryOperations.Explain(name(request, EXPLAIN));
     reading.run(
         request,
         options,
@@ -215,9 +212,7 @@ public final class QueryRoutes {
       request.send(request.reply(500).plainText(String.valueOf(e.getMessage())));
       return;
     }
-    var execute =
-        new QueryOperations.Execute(
-            request.capabilities().queries(), name(request, EXECUTE), executeOptions);
+    var execute = new QueryOperations.Execute(name(request, EXECUTE), executeOptions);
 
     reading.run(
         request,

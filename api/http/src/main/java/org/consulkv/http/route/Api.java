@@ -2,12 +2,10 @@ package org.consulkv.http.route;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.Optional;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.node.acl.Authenticator;
-import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -23,24 +21,24 @@ public final class Api {
   private final Authenticator access;
   private final BodyDecoder bodies;
 
-  private final Optional<Capabilities> capabilities;
+  private final boolean hasViews;
   private final byte[] commonHeaders;
 
-  /// @param capabilities empty on a client agent
+  /// @param hasViews true on a client agent
   public Api(
       ApiConfig config,
       Gateway gateway,
       Forwarder forwarder,
       Authenticator access,
       BodyDecoder bodies,
-      Optional<Capabilities> capabilities) {
+      boolean hasViews) {
     this.config = config;
     this.gateway = gateway;
     this.forwarder = forwarder;
     this.access = access;
     this.bodies = bodies;
 
-    this.capabilities = capabilities;
+    this.hasViews = hasViews;
     String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
     commonHeaders = policy.getBytes(ISO_8859_1);
   }
@@ -66,11 +64,7 @@ public final class Api {
   }
 
   boolean hasViews() {
-    return capabilities.isEmpty();
-  }
-
-  Capabilities capabilities() {
-    return capabilities.orElseThrow(() -> new IllegalStateException("a client agent has no state"));
+    return hasViews;
   }
 
   /// A response with the headers that all endpoints share.

@@ -15,7 +15,6 @@ import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
-import org.consulkv.server.Capabilities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -222,11 +221,6 @@ public final class ApiRequest implements Admission {
   /// Whether the caller sent a token, or the agent's default token applies, and it was resolved.
   public boolean hasToken() {
     return isAuthenticated() && !effectiveToken().isEmpty();
-  }
-
-  /// The objects that the constructors of this server's operations need.
-  public Capabilities capabilities() {
-    return api.capabilities();
   }
 
   /// Runs an action, and passes its result to `then` on the event loop.

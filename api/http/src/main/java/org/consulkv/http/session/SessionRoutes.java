@@ -65,7 +65,7 @@ public final class SessionRoutes {
   private void create(ApiRequest request) {
     NewSession session = request.decode(bytes -> SessionJson.request(bytes, request.nodeName()));
     request.run(
-        new SessionOperations.Create(request.capabilities().sessions(), session),
+        new SessionOperations.Create(session),
         id ->
             request.json(json -> {
               json.writeStartObject();
@@ -76,15 +76,13 @@ public final class SessionRoutes {
 
   private void destroy(ApiRequest request) {
     request.run(
-        new SessionOperations.Destroy(
-            request.capabilities().sessions(), required(request, "Missing session")),
+        new SessionOperations.Destroy(required(request, "Missing session")),
         _ -> request.json(json -> json.writeBoolean(true)));
   }
 
   private void renew(ApiRequest request) {
     request.run(
-        new SessionOperations.Renew(
-            request.capabilities().sessions(), required(request, "Missing session")),
+        new SessionOperations.Renew(required(request, "Missing session")),
         session -> request.json(json -> SessionJson.SESSION.list().write(json, List.of(session))));
   }
 

@@ -70,8 +70,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   }
 
   private static void schedule(ApiRequest request) {
-    request.respond(
-        new ScheduleStatus.Get(request.capabilities().snapshots()), ScheduleStatus.JSON);
+    request.respond(new ScheduleStatus.Get(), ScheduleStatus.JSON);
   }
 
   private void save(ApiRequest request) {
@@ -80,9 +79,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         request.query().has(Parameter.STALE) ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
     var save =
-        new SnapshotOperations.Save(
-            request.capabilities().snapshots(),
-            target(request.query().first(Parameter.FORMAT_SNAPSHOT)));
+        new SnapshotOperations.Save(target(request.query().first(Parameter.FORMAT_SNAPSHOT)));
     reading.run(request, options, save, (export, answered) -> send(request, answered, export));
   }
 
@@ -123,16 +120,13 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
   private void restore(ApiRequest request) {
     boolean force = flag(request, Parameter.FORCE);
     request.run(
-        new SnapshotOperations.Restore(
-            request.capabilities().snapshots(), request.exchange().bodyStream(), spool, force),
+        new SnapshotOperations.Restore(request.exchange().bodyStream(), spool, force),
         _ -> request.ok());
   }
 
   private void follow(ApiRequest request) {
     boolean overwrite = flag(request, Parameter.OVERWRITE);
     request.respond(
-        new SnapshotOperations.Follow(
-            request.capabilities().snapshots(), request.exchange().bodyStream(), spool, overwrite),
-        REPORT);
+        new SnapshotOperations.Follow(request.exchange().bodyStream(), spool, overwrite), REPORT);
   }
 }

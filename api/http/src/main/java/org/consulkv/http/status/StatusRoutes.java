@@ -3,7 +3,6 @@ package org.consulkv.http.status;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 import static org.consulkv.server.format.json.JsonTypes.TEXTS;
 
-import java.util.function.Function;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
@@ -23,23 +22,22 @@ public final class StatusRoutes {
     routes
         .at("/v1/status/leader")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.NONE, of(RaftOperations.Leader::new, TEXT))
+        .on("GET", Guard.NONE, of(new RaftOperations.Leader(), TEXT))
         .describe(
             "readLeader", "Read the address of the leader; empty if there is none", ApiType.STRING)
         .takes(Parameter.STALE);
     routes
         .at("/v1/status/peers")
         .with(Route.Trait.FOR_OPERATORS)
-        .on("GET", Guard.NONE, of(RaftOperations.Peers::new, TEXTS))
+        .on("GET", Guard.NONE, of(new RaftOperations.Peers(), TEXTS))
         .describe("listPeers", "List the addresses of the voting servers", ApiType.STRING.list())
         .takes(Parameter.STALE);
   }
 
-  private static <R> Route.Endpoint of(
-      Function<RaftOperations, Action<R>> action, JsonType<R> type) {
+  private static <R> Route.Endpoint of(Action<R> action, JsonType<R> type) {
     return request -> {
       ReadOptions _ = ReadOptions.of(request); // refuses contradictory parameters
-      request.respond(action.apply(request.capabilities().raft()), type);
+      request.respond(action, type);
     };
   }
 }

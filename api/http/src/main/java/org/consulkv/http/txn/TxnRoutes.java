@@ -79,11 +79,7 @@ public final class TxnRoutes {
 
   private static void write(ApiRequest request, TxnCommand transaction, long requestBytes) {
     request.run(
-        new TxnOperations.MayExceed(
-            request.capabilities().transactions(),
-            HttpLimits.WHOLE_ANSWER_BYTES,
-            transaction,
-            requestBytes),
+        new TxnOperations.MayExceed(HttpLimits.WHOLE_ANSWER_BYTES, transaction, requestBytes),
         isLong -> {
           if (isLong) {
             Response.requireRoom(request.callerId());
@@ -92,7 +88,7 @@ public final class TxnRoutes {
             }
           }
           request.run(
-              new TxnOperations.Run(request.capabilities().transactions(), transaction),
+              new TxnOperations.Run(transaction),
               result ->
                   request.json(
                       reply(request, result),
@@ -113,11 +109,7 @@ public final class TxnRoutes {
               json -> TxnJson.read(json, result, NO_INDEX));
         };
 
-    reading.run(
-        request,
-        options,
-        new TxnOperations.Run(request.capabilities().transactions(), transaction),
-        answer);
+    reading.run(request, options, new TxnOperations.Run(transaction), answer);
   }
 
   private static Response reply(ApiRequest request, TxnResult result) {

@@ -170,11 +170,7 @@ public final class BrowsingRoutes {
   private void tokenRules(ApiRequest request) {
     ReadOptions options = reading.options(request);
 
-    var read =
-        new RuleReports.OfToken(
-            request.capabilities().aclResolver(),
-            request.restText(),
-            request.query().first(Parameter.NAME));
+    var read = new RuleReports.OfToken(request.restText(), request.query().first(Parameter.NAME));
     reading.read(
         request,
         options,

@@ -77,8 +77,7 @@ final class LightAgent implements AutoCloseable {
     views = agent.views().orElseThrow();
     var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());
     key = new Watch<>(reads, new KvReads.Get(Key.of(Fleet.KEY)), timers, failures);
-    instances =
-        loadBalancer ? new Watch<>(reads, new CurrentView<>(WEB, null), timers, failures) : null;
+    instances = loadBalancer ? new Watch<>(reads, new CurrentView<>(WEB), timers, failures) : null;
     timers.after(Duration.ofNanos(random.below(INTERVAL.toNanos())), this::tick);
   }
 

@@ -23,7 +23,7 @@ public final class AutopilotOperations {
 
   private AutopilotOperations() {}
 
-  public record Configuration(AutopilotConfigStore configs) implements Action<AutopilotConfig> {
+  public record Configuration() implements Action<AutopilotConfig> {
     @Override
     public boolean isQuery() {
       return true;
@@ -36,13 +36,12 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<AutopilotConfig> run(Context context) {
-      return completedFuture(configs.current());
+      return completedFuture(context.capability(AutopilotConfigStore.class).current());
     }
   }
 
   /// As [AutopilotConfigStore#set].
-  public record Configure(
-      AutopilotConfigStore configs, AutopilotConfig config, OptionalLong expectedIndex)
+  public record Configure(AutopilotConfig config, OptionalLong expectedIndex)
       implements Action<Boolean> {
     @Override
     public Permission permission(Context context) {
@@ -51,11 +50,11 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return configs.set(config, expectedIndex);
+      return context.capability(AutopilotConfigStore.class).set(config, expectedIndex);
     }
   }
 
-  public record Health(Autopilot autopilot) implements Action<ClusterHealth> {
+  public record Health() implements Action<ClusterHealth> {
     @Override
     public Permission permission(Context context) {
       return READ;
@@ -63,7 +62,7 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<ClusterHealth> run(Context context) {
-      return completedFuture(autopilot.health());
+      return completedFuture(context.capability(Autopilot.class).health());
     }
   }
 
@@ -73,7 +72,7 @@ public final class AutopilotOperations {
   /// @param servers by id
   public record ClusterState(ClusterHealth health, Map<String, ServerState> servers) {}
 
-  public record State(Autopilot autopilot) implements Action<ClusterState> {
+  public record State() implements Action<ClusterState> {
     @Override
     public Permission permission(Context context) {
       return READ;
@@ -81,7 +80,7 @@ public final class AutopilotOperations {
 
     @Override
     public CompletableFuture<ClusterState> run(Context context) {
-      ClusterHealth health = autopilot.health();
+      ClusterHealth health = context.capability(Autopilot.class).health();
       Map<String, ServerState> servers = new LinkedHashMap<>();
       for (ClusterHealth.ServerHealth server : health.servers()) {
         Map<String, String> meta =

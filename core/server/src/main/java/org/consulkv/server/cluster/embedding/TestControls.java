@@ -56,18 +56,21 @@ public final class TestControls {
   }
 
   /// Runs [KeyCheckMaintenance#expireChecks], and returns whether it has succeeded.
-  public record ExpireKeyChecks(KeyCheckMaintenance keyChecks) implements Control<Boolean> {
+  public record ExpireKeyChecks() implements Control<Boolean> {
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      return keyChecks.expireChecks().handle((_, failure) -> failure == null);
+      return context
+          .capability(KeyCheckMaintenance.class)
+          .expireChecks()
+          .handle((_, failure) -> failure == null);
     }
   }
 
   /// Ends the lock delays of this server.
-  public record ClearLockDelays(LockDelays lockDelays) implements Control<Void> {
+  public record ClearLockDelays() implements Control<Void> {
     @Override
     public CompletableFuture<Void> run(Context context) {
-      lockDelays.clear();
+      context.capability(LockDelays.class).clear();
       return CompletableFuture.completedFuture(null);
     }
   }

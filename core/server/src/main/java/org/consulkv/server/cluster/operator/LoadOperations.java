@@ -36,7 +36,7 @@ public final class LoadOperations {
   private LoadOperations() {}
 
   /// The recent callers of this server, heaviest first.
-  public record Callers(CallerLoad load) implements Action<List<CallerRates>> {
+  public record Callers() implements Action<List<CallerRates>> {
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -61,7 +61,9 @@ public final class LoadOperations {
     public CompletableFuture<List<CallerRates>> run(Context context) {
       boolean describes = context.caller().has(Permission.ACL_READ);
       return completedFuture(
-          load.rates().stream().map(it -> withToken(it, context.snapshot(), describes)).toList());
+          context.capability(CallerLoad.class).rates().stream()
+              .map(it -> withToken(it, context.snapshot(), describes))
+              .toList());
     }
 
     private static CallerRates withToken(CallerRates rates, Snapshot state, boolean describes) {

@@ -54,7 +54,7 @@ public final class RaftOperations {
     this.removing = removing;
   }
 
-  public record Configuration(RaftOperations raft) implements Action<RaftConfiguration> {
+  public record Configuration() implements Action<RaftConfiguration> {
     @Override
     public boolean isQuery() {
       return true;
@@ -72,12 +72,12 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<RaftConfiguration> run(Context context) {
-      return completedFuture(raft.configuration());
+      return completedFuture(context.capability(RaftOperations.class).configuration());
     }
   }
 
   /// The address of the leader as in [RaftOperations#leader]. It is public, as in Consul.
-  public record Leader(RaftOperations raft) implements Action<String> {
+  public record Leader() implements Action<String> {
     @Override
     public boolean usesState() {
       return false;
@@ -90,12 +90,12 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<String> run(Context context) {
-      return completedFuture(raft.leader());
+      return completedFuture(context.capability(RaftOperations.class).leader());
     }
   }
 
   /// The addresses of all members. They are public, as in Consul.
-  public record Peers(RaftOperations raft) implements Action<List<String>> {
+  public record Peers() implements Action<List<String>> {
     @Override
     public boolean usesState() {
       return false;
@@ -109,12 +109,14 @@ public final class RaftOperations {
     @Override
     public CompletableFuture<List<String>> run(Context context) {
       return completedFuture(
-          raft.configuration().servers().stream().map(RaftConfiguration.Server::address).toList());
+          context.capability(RaftOperations.class).configuration().servers().stream()
+              .map(RaftConfiguration.Server::address)
+              .toList());
     }
   }
 
   /// Removes a server by its id or its address; the other one is empty.
-  public record Remove(RaftOperations raft, String id, String address) implements Action<Void> {
+  public record Remove(String id, String address) implements Action<Void> {
     @Override
     public void validate() {
       if (id.isEmpty() == address.isEmpty()) {
@@ -134,12 +136,13 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
+      RaftOperations raft = context.capability(RaftOperations.class);
       return id.isEmpty() ? raft.remove("address", address) : raft.remove("id", id);
     }
   }
 
   /// @param id the new leader; empty for any voter that is up to date
-  public record TransferLeader(RaftOperations raft, String id) implements Action<Void> {
+  public record TransferLeader(String id) implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_WRITE;
@@ -147,7 +150,7 @@ public final class RaftOperations {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      return raft.transferLeader(id);
+      return context.capability(RaftOperations.class).transferLeader(id);
     }
   }
 

@@ -41,7 +41,7 @@ public record Readiness(boolean ready, String description) {
   ///
   /// @param awaitsTokens whether the agent still has to create or receive the cluster's first
   ///   tokens
-  public record Probe(RaftOperations raft, boolean awaitsTokens) implements Action<Readiness> {
+  public record Probe(boolean awaitsTokens) implements Action<Readiness> {
     @Override
     public boolean usesState() {
       return false;
@@ -55,7 +55,9 @@ public record Readiness(boolean ready, String description) {
     @Override
     public CompletableFuture<Readiness> run(Context context) {
       ReadBarrier reads = context.reads();
-      return raft.readiness(reads::catchUp)
+      return context
+          .capability(RaftOperations.class)
+          .readiness(reads::catchUp)
           .thenApply(readiness -> readiness.ready() && awaitsTokens ? NO_TOKENS : readiness);
     }
   }

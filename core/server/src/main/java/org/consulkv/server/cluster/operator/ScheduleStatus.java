@@ -52,7 +52,7 @@ public record ScheduleStatus(
   public record File(String name, long bytes, Instant time) {}
 
   /// Returns the status of the server that runs the operation.
-  public record Get(SnapshotOperations snapshots) implements Action<ScheduleStatus> {
+  public record Get() implements Action<ScheduleStatus> {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_READ;
@@ -60,7 +60,8 @@ public record ScheduleStatus(
 
     @Override
     public CompletableFuture<ScheduleStatus> run(Context context) {
-      return CompletableFuture.completedFuture(snapshots.schedule());
+      return CompletableFuture.completedFuture(
+          context.capability(SnapshotOperations.class).schedule());
     }
   }
 }

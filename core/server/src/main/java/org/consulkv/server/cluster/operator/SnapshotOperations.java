@@ -146,7 +146,7 @@ public final class SnapshotOperations {
       return CompletableFuture.supplyAsync(
           () -> {
             try {
-              return runBlocking(context.caller());
+              return runBlocking(context.capability(SnapshotOperations.class), context.caller());
             } catch (IOException e) {
               throw new UncheckedIOException("failed to close an archive", e);
             }
@@ -154,7 +154,7 @@ public final class SnapshotOperations {
           THREADS);
     }
 
-    R runBlocking(Caller caller) throws IOException;
+    R runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException;
   }
 
   /// An archive, and the number of objects of each kind that its format cannot hold.
@@ -163,32 +163,35 @@ public final class SnapshotOperations {
   /// As [SnapshotOperations#save].
   ///
   /// @param consul the servers of HashiCorp Consul whose format to use; empty for our own
-  public record Save(SnapshotOperations snapshots, Optional<ConsulExport.Target> consul)
-      implements OnArchive<Export> {
+  public record Save(Optional<ConsulExport.Target> consul) implements OnArchive<Export> {
     @Override
     public boolean isQuery() {
       return true;
     }
 
-    public Save(SnapshotOperations snapshots, boolean forConsul) {
-      this(snapshots, forConsul ? Optional.of(ConsulExport.Target.DEFAULT) : Optional.empty());
+    public Save(boolean forConsul) {
+      this(forConsul ? Optional.of(ConsulExport.Target.DEFAULT) : Optional.empty());
     }
 
     @Override
     public CompletableFuture<Export> run(Context context) {
       // A copy, because cancelling the request must not free the slot of a save that continues.
-      return snapshots.saves.run(context.caller().id(), () -> OnArchive.super.run(context)).copy();
+      return context
+          .capability(SnapshotOperations.class)
+          .saves
+          .run(context.caller().id(), () -> OnArchive.super.run(context))
+          .copy();
     }
 
     @Override
-    public Export runBlocking(Caller caller) {
+    public Export runBlocking(SnapshotOperations snapshots, Caller caller) {
       caller.current().require(Permission.ACL_WRITE); // it may have waited for its turn
-      Export export = export();
+      Export export = export(snapshots);
       snapshots.lastSaved = snapshots.clock.now();
       return export;
     }
 
-    private Export export() {
+    private Export export(SnapshotOperations snapshots) {
       if (consul.isEmpty()) {
         return new Export(snapshots.save(), Map.of());
       }
@@ -209,11 +212,9 @@ public final class SnapshotOperations {
   /// @param archive is closed at the end
   /// @param spool directory for temporary files
   /// @param force whether to accept [ConversionReport#lostProtections]
-  public record Restore(
-      SnapshotOperations snapshots, InputStream archive, Path spool, boolean force)
-      implements OnArchive<Void> {
+  public record Restore(InputStream archive, Path spool, boolean force) implements OnArchive<Void> {
     @Override
-    public Void runBlocking(Caller caller) throws IOException {
+    public Void runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException {
       try (archive) {
         snapshots.restore(caller, archive, spool, force);
         return null;
@@ -226,11 +227,11 @@ public final class SnapshotOperations {
   /// copy.
   ///
   /// @param overwrite whether to discard such changes instead
-  public record Follow(
-      SnapshotOperations snapshots, InputStream archive, Path spool, boolean overwrite)
+  public record Follow(InputStream archive, Path spool, boolean overwrite)
       implements OnArchive<ConversionReport> {
     @Override
-    public ConversionReport runBlocking(Caller caller) throws IOException {
+    public ConversionReport runBlocking(SnapshotOperations snapshots, Caller caller)
+        throws IOException {
       try (archive) {
         return snapshots.follow(caller, archive, spool, overwrite);
       }

@@ -30,13 +30,7 @@ public record CatalogLookup<T>(Function<CatalogReader, T> lookup) implements Rea
 
   @Override
   public Indexed<T> evaluate(ReadContext context) {
-    var reader =
-        new CatalogReader(
-            context.snapshot(),
-            context.watches(),
-            context.authorizer(),
-            context.store().digests(),
-            context.thresholds());
+    var reader = new CatalogReader(context);
     T found = lookup.apply(reader);
     return new Indexed<>(reader.index(), found);
   }

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Resource;
@@ -27,6 +28,7 @@ public final class CatalogReader {
   /// Aliases can lead to services whose instances are aliases again, which multiplies.
   private static final int MAX_ROWS_FOR_ALIASES = 50_000;
 
+  private final ReadContext context;
   private final Snapshot snapshot;
   private final WatchSet watches;
   private final Authorizer caller;
@@ -36,26 +38,22 @@ public final class CatalogReader {
   private long index = 1;
   private long rows;
 
-  CatalogReader(
-      Snapshot snapshot,
-      WatchSet watches,
-      Authorizer caller,
-      CatalogDigests digests,
-      HealthThresholds thresholds) {
-    this.digests = digests;
-    this.caller = caller;
-    this.thresholds = thresholds;
-    this.snapshot = snapshot;
-    this.watches = watches;
+  CatalogReader(ReadContext context) {
+    this.context = context;
+    digests = context.store().digests();
+    caller = context.authorizer();
+    thresholds = context.thresholds();
+    snapshot = context.snapshot();
+    watches = context.watches();
   }
 
   /// A read inside a lookup that checks a token of its own, such as a prepared query.
   public interface Part<T> {
-    T evaluate(Snapshot state);
+    T evaluate(ReadContext context);
   }
 
   public <T> T read(Part<T> part) {
-    return part.evaluate(snapshot);
+    return part.evaluate(context);
   }
 
   /// The index of the last change of anything that was read so far.

@@ -78,7 +78,7 @@ public record InstanceChanges(
   /// A reset ends every wait, because the index of another scope means nothing.
   @Override
   public Indexed<Difference> evaluate(ReadContext context) {
-    View<Health> all = new CurrentView<>(service(), history).evaluate(context).value();
+    View<Health> all = new CurrentView<>(service()).evaluate(context).value();
     Difference difference = select(all, context.snapshot());
     return new Indexed<>(difference.isReset ? Long.MAX_VALUE : difference.index, difference);
   }

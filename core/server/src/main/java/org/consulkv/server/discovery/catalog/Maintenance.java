@@ -77,7 +77,7 @@ public final class Maintenance {
   /// the token that registered the service has expired.
   ///
   /// @param serviceId empty for the node itself
-  public record Switch(String node, String serviceId, boolean enable, String reason, Agents agents)
+  public record Switch(String node, String serviceId, boolean enable, String reason)
       implements Action<Void> {
     @Override
     public void validate() {
@@ -133,7 +133,8 @@ public final class Maintenance {
       if (!CatalogQueries.isAgent(state, row)) {
         return write(context, check);
       }
-      return agents
+      return context
+          .capability(Agents.class)
           .send(new Change(row.name(), check.serviceId(), check.serviceName(), enable, reason))
           .thenCompose(_ -> write(context, check));
     }

@@ -23,8 +23,7 @@ public final class CoordinateOperations {
   ///
   /// @param automatic whether an agent sends it periodically. It is then skipped if it is
   ///   unchanged, because each update is a synced write on all servers.
-  public record Update(CoordinateBatcher batcher, NodeCoordinate coordinate, boolean automatic)
-      implements Action<Void> {
+  public record Update(NodeCoordinate coordinate, boolean automatic) implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.NODE, Access.WRITE, coordinate.node());
@@ -41,7 +40,7 @@ public final class CoordinateOperations {
           || !CoordinateQueries.ofNode(context.snapshot(), WatchSet.NONE, coordinate.node())
               .value()
               .contains(coordinate)) {
-        batcher.update(coordinate);
+        context.capability(CoordinateBatcher.class).update(coordinate);
       }
       return CompletableFuture.completedFuture(null);
     }

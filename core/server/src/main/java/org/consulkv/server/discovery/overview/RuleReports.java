@@ -90,8 +90,7 @@ public final class RuleReports {
   }
 
   /// The merged rules of a token, and its access to the resources with a name. It watches nothing.
-  public record OfToken(AclResolver resolver, String accessor, String name)
-      implements Read<Effective> {
+  public record OfToken(String accessor, String name) implements Read<Effective> {
     @Override
     public Permission permission(Context context) {
       return Permission.ACL_READ;
@@ -105,7 +104,8 @@ public final class RuleReports {
               .flatMap(id -> AclQueries.token(snapshot, WatchSet.NONE, id).value())
               .orElseThrow(
                   () -> new ApiException(ErrorKind.NOT_FOUND, "No token has this accessor ID"));
-      Authorizer rules = resolver.resolve(snapshot, token.secret()).authorizer();
+      Authorizer rules =
+          context.capability(AclResolver.class).resolve(snapshot, token.secret()).authorizer();
       Map<String, String> access = new LinkedHashMap<>();
       for (Resource resource : Resource.values()) {
         access.put(resource.word(), highest(rules, resource, name).word());

@@ -56,8 +56,7 @@ public final class QueryOperations {
   /// Creates a query with a new id.
   ///
   /// @param id must be empty
-  public record Create(PreparedQueries queries, String id, PreparedQuery query)
-      implements Action<QueryId> {
+  public record Create(String id, PreparedQuery query) implements Action<QueryId> {
     @Override
     public void validate() {
       if (!id.isEmpty()) {
@@ -77,7 +76,7 @@ public final class QueryOperations {
 
     @Override
     public CompletableFuture<QueryId> run(Context context) {
-      QueryId unused = queries.unusedId(context.snapshot());
+      QueryId unused = context.capability(PreparedQueries.class).unusedId(context.snapshot());
       return context
           .propose(put(query.withId(unused)))
           .thenAccept(QueryOperations::requireApplied)
@@ -150,7 +149,7 @@ public final class QueryOperations {
   /// Executes a query, in other datacenters if this one has no matching instances. The result is
   /// filtered with the query's token, or else with that of the options. It is empty if the query
   /// does not exist.
-  public record Execute(PreparedQueries queries, String nameOrId, ExecuteOptions options)
+  public record Execute(String nameOrId, ExecuteOptions options)
       implements Action<Optional<QueryResult>> {
     @Override
     public boolean isQuery() {
@@ -164,26 +163,29 @@ public final class QueryOperations {
 
     @Override
     public CompletableFuture<Optional<QueryResult>> run(Context context) {
-      return queries.executeAnywhere(context.caller().id(), context.snapshot(), nameOrId, options);
+      return context
+          .capability(PreparedQueries.class)
+          .executeAnywhere(context.caller().id(), context.snapshot(), nameOrId, options);
     }
   }
 
   /// As [Execute], in this datacenter only. Cannot block, and so finds no template with a regular
   /// expression.
-  public record ExecuteLocally(PreparedQueries queries, String nameOrId, ExecuteOptions options)
+  public record ExecuteLocally(String nameOrId, ExecuteOptions options)
       implements CatalogReader.Part<Optional<QueryResult>> {
     @Override
-    public Optional<QueryResult> evaluate(Snapshot state) {
+    public Optional<QueryResult> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
       return PreparedQueries.isCostly(state, nameOrId)
           ? Optional.empty()
-          : queries.execute(state, nameOrId, options);
+          : context.capability(PreparedQueries.class).execute(state, nameOrId, options);
     }
   }
 
   /// Executes a query of another datacenter in this one, with the caller's permissions.
   ///
   /// @param query with its placeholders replaced
-  public record ExecuteRemote(PreparedQueries queries, PreparedQuery query, ExecuteOptions options)
+  public record ExecuteRemote(PreparedQuery query, ExecuteOptions options)
       implements Read<InstanceSet> {
     @Override
     public Permission permission(Context context) {
@@ -198,7 +200,10 @@ public final class QueryOperations {
     @Override
     public Indexed<InstanceSet> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
-      QueryResult found = queries.execute(state, query, options, context.authorizer());
+      QueryResult found =
+          context
+              .capability(PreparedQueries.class)
+              .execute(state, query, options, context.authorizer());
       return new Indexed<>(state.index(), new InstanceSet(found.nodes(), found.belowThreshold()));
     }
   }
@@ -234,8 +239,7 @@ public final class QueryOperations {
   }
 
   /// The query that a name or id resolves to, or none.
-  public record Explain(PreparedQueries queries, String nameOrId)
-      implements Action<List<PreparedQuery>> {
+  public record Explain(String nameOrId) implements Action<List<PreparedQuery>> {
     @Override
     public boolean isQuery() {
       return true;
@@ -249,7 +253,8 @@ public final class QueryOperations {
     @Override
     public CompletableFuture<List<PreparedQuery>> run(Context context) {
       Authorizer caller = context.caller().authorizer();
-      return queries
+      return context
+          .capability(PreparedQueries.class)
           .resolveAsync(context.caller().id(), context.snapshot(), nameOrId)
           .thenApply(found -> found.stream().toList())
           .thenApply(found ->

@@ -46,7 +46,7 @@ public final class RemovalOperations {
   /// It needs no permission, because an agent without a token deregisters too. So a call must never
   /// shorten the hold of another agent: each agent measures `max_hold` itself. For a service that
   /// the caller may not read, the answer is whether the brake holds any instances.
-  public record HeldServices(Removals removals, List<String> services) implements Action<Held> {
+  public record HeldServices(List<String> services) implements Action<Held> {
     public static final int MAX_SERVICES = 32;
 
     @Override
@@ -64,6 +64,7 @@ public final class RemovalOperations {
 
     @Override
     public CompletableFuture<Held> run(Context context) {
+      Removals removals = context.capability(Removals.class);
       if (removals.grace().isRunning()) {
         return completedFuture(Held.of(services, Held.UNLIMITED));
       }
@@ -102,7 +103,7 @@ public final class RemovalOperations {
   }
 
   /// Reports the holds that the caller may read.
-  public record Status(Removals removals) implements Action<Report> {
+  public record Status() implements Action<Report> {
     private static final int MAX_HOLDS_PER_KIND = 100;
 
     @Override
@@ -112,6 +113,7 @@ public final class RemovalOperations {
 
     @Override
     public CompletableFuture<Report> run(Context context) {
+      Removals removals = context.capability(Removals.class);
       List<Hold> shown = new ArrayList<>();
       boolean truncated = false;
       for (Kind kind : Kind.values()) {

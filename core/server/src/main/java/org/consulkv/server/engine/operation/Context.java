@@ -87,6 +87,11 @@ public final class Context {
     return engine.probePermissions;
   }
 
+  /// The server's object of a capability; see [Capabilities#get].
+  public <T> T capability(Class<T> type) {
+    return engine.capabilities.get(type);
+  }
+
   public AclSettings aclSettings() {
     return engine.aclSettings;
   }

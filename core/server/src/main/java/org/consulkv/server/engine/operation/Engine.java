@@ -16,8 +16,8 @@ import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
 
-/// The parts of a server that every operation may use, through its [Context] or [ReadContext]. An
-/// operation receives the parts of its own capability through its constructor.
+/// The parts of a server that every operation may use, through its [Context] or [ReadContext]. The
+/// parts of single capabilities are in [Capabilities].
 ///
 /// This is no record, because every comparison of two blocking queries would compare its parts.
 ///
@@ -33,6 +33,7 @@ public final class Engine {
   final Clock clock;
   final RandomSource random;
   final TokenLimiter limiter;
+  final Capabilities capabilities;
   private final BlockingQueries blocking;
   private final Timers timers;
 
@@ -49,7 +50,9 @@ public final class Engine {
       RandomSource random,
       BlockingQueries blocking,
       Timers timers,
-      TokenLimiter limiter) {
+      TokenLimiter limiter,
+      Capabilities capabilities) {
+    this.capabilities = capabilities;
     this.limiter = limiter;
     this.blocking = blocking;
     this.timers = timers;

@@ -4,7 +4,8 @@ import java.util.List;
 import org.consulkv.server.engine.permission.Permission;
 
 /// A request of a caller, independent of its protocol. Implement it as a record in the package of
-/// its capability.
+/// its capability. Its components are plain data, so that any agent can build and send it; it gets
+/// the objects of a server from [Context#capability].
 public sealed interface Operation permits Read, Action {
   /// Checks the request itself. It runs before authorization, so it must be cheap and reveal
   /// nothing about the state.

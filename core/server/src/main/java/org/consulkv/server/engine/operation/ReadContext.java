@@ -84,6 +84,11 @@ public final class ReadContext {
     return engine.store;
   }
 
+  /// The server's object of a capability; see [Capabilities#get].
+  public <T> T capability(Class<T> type) {
+    return engine.capabilities.get(type);
+  }
+
   public AclSettings aclSettings() {
     return engine.aclSettings;
   }

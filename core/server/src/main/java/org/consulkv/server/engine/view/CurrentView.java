@@ -1,6 +1,5 @@
 package org.consulkv.server.engine.view;
 
-import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
@@ -9,13 +8,9 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the view of a subject. It is the source of all changes that subscribers get.
-///
-/// @param history that of the server; null on a client agent, which answers from its own view
-public record CurrentView<E>(Subject<E> of, @Nullable ViewHistory history)
-    implements ViewRead<E, View<E>> {
+public record CurrentView<E>(Subject<E> of) implements ViewRead<E, View<E>> {
   @Override
   public void validate() {
     of.validate();
@@ -29,7 +24,7 @@ public record CurrentView<E>(Subject<E> of, @Nullable ViewHistory history)
   @Override
   public Indexed<View<E>> evaluate(ReadContext context) {
     Latest.Found latest = new Latest(of).evaluate(context).value();
-    View<E> view = Objects.requireNonNull(history).view(of, latest, context);
+    View<E> view = context.capability(ViewHistory.class).view(of, latest, context);
     if (view.head().hidesRows()) {
       context.reportHidden();
     }

@@ -189,8 +189,7 @@ public final class KeyCheckOperations {
   }
 
   /// Sets the status of a key's TTL check, and restarts its TTL. It runs on the leader.
-  public record Heartbeat(KeyCheckMaintenance keyChecks, Key key, String status, String note)
-      implements Action<Void> {
+  public record Heartbeat(Key key, String status, String note) implements Action<Void> {
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -228,7 +227,8 @@ public final class KeyCheckOperations {
               .orElseThrow(() ->
                   new ApiException(
                       ErrorKind.NOT_FOUND, "The key does not exist or has no TTL check"));
-      return keyChecks
+      return context
+          .capability(KeyCheckMaintenance.class)
           .heartbeat(bound, new CheckResult(bound.ownId(), status, note), context)
           .thenAccept(_ -> {});
     }

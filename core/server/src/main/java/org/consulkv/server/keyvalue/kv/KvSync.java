@@ -26,12 +26,7 @@ import org.consulkv.state.kv.SyncCommand.Edit;
 /// @param body as [SyncBody] reads it; is closed at the end
 /// @param maxValueBytes `limits.kv_max_value_size`
 public record KvSync(
-    SyncProposer syncs,
-    Key prefix,
-    OptionalLong expectedIndex,
-    String message,
-    InputStream body,
-    long maxValueBytes)
+    Key prefix, OptionalLong expectedIndex, String message, InputStream body, long maxValueBytes)
     implements Action<KvOutcome.Synced> {
   /// Needed before the body is read. Each key in it then needs its own permission.
   public static final Permission ANY_KEY = Permission.any(Resource.KEY, Access.WRITE);
@@ -72,7 +67,7 @@ public record KvSync(
       // The client decides how long the upload takes, and its token may be gone by now.
       Caller caller = context.caller().current();
       edits.forEach(edit -> caller.require(Permission.of(Access.WRITE, edit.key())));
-      return syncs.commit(context, this, edits);
+      return context.capability(SyncProposer.class).commit(context, this, edits);
     } finally {
       memory.end();
     }

@@ -78,14 +78,10 @@ public final class KvWrites {
   /// @param reportsFence whether the outcome of a lock has its fencing number; always with a TTL
   /// @param binding null to keep the checks that the key has
   public record Put(
-      LockDelays lockDelays,
-      KvCommand.ValueWrite write,
-      Duration ttl,
-      boolean reportsFence,
-      @Nullable Binding binding)
+      KvCommand.ValueWrite write, Duration ttl, boolean reportsFence, @Nullable Binding binding)
       implements OfKey<KvOutcome> {
-    public Put(LockDelays lockDelays, KvCommand.ValueWrite write) {
-      this(lockDelays, write, Duration.ZERO, false, null);
+    public Put(KvCommand.ValueWrite write) {
+      this(write, Duration.ZERO, false, null);
     }
 
     @Override
@@ -105,7 +101,7 @@ public final class KvWrites {
     }
 
     private CompletableFuture<Outcome> propose(Context context) {
-      if (write instanceof KvCommand.Lock && lockDelays.isActive(key())) {
+      if (write instanceof KvCommand.Lock && context.capability(LockDelays.class).isActive(key())) {
         return CompletableFuture.completedFuture(new KvOutcome.Refused(KvOutcome.Reason.LOCK_HELD));
       }
       // A lock delay may start during the wait.

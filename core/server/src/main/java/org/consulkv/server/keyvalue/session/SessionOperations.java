@@ -26,7 +26,7 @@ public final class SessionOperations {
   private SessionOperations() {}
 
   /// Creates a session. Its TTL starts when the command has been applied.
-  public record Create(Sessions sessions, NewSession session) implements Action<SessionId> {
+  public record Create(NewSession session) implements Action<SessionId> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SESSION, Access.WRITE, session.node());
@@ -40,7 +40,8 @@ public final class SessionOperations {
     @Override
     public CompletableFuture<SessionId> run(Context context) {
       AuditTrail audit = context.caller().audit();
-      return sessions
+      return context
+          .capability(Sessions.class)
           .create(session, context.caller().id())
           .thenApply(id -> {
             audit.concerns(() -> List.of("node:" + session.node(), "session:" + id.text()));
@@ -50,7 +51,7 @@ public final class SessionOperations {
   }
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
-  public record Destroy(Sessions sessions, String id) implements Action<Void> {
+  public record Destroy(String id) implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return toWrite(context, id);
@@ -67,12 +68,12 @@ public final class SessionOperations {
       // A missing session needs no permission, so its end must not be written to the log.
       return SessionId.parse(id).isPresent() && find(context, id).isEmpty()
           ? CompletableFuture.completedFuture(null)
-          : sessions.destroy(id, context.caller().id());
+          : context.capability(Sessions.class).destroy(id, context.caller().id());
     }
   }
 
   /// Restarts the TTL of a session, on the leader.
-  public record Renew(Sessions sessions, String id) implements Action<Session> {
+  public record Renew(String id) implements Action<Session> {
     @Override
     public boolean isEssential(Context context) {
       return true;
@@ -96,7 +97,8 @@ public final class SessionOperations {
     @Override
     public CompletableFuture<Session> run(Context context) {
       return CompletableFuture.completedFuture(
-          sessions
+          context
+              .capability(Sessions.class)
               .renew(id)
               .orElseThrow(() ->
                   new ApiException(ErrorKind.NOT_FOUND, "Session id '" + id + "' not found")));

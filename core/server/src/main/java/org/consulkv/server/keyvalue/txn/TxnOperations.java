@@ -20,8 +20,7 @@ public final class TxnOperations {
   private TxnOperations() {}
 
   /// Applies all parts or none. One that only reads runs on any server, after a barrier.
-  public record Run(Transactions transactions, TxnCommand transaction)
-      implements Action<TxnResult> {
+  public record Run(TxnCommand transaction) implements Action<TxnResult> {
     @Override
     public boolean isQuery() {
       return transaction.readOnly();
@@ -40,6 +39,7 @@ public final class TxnOperations {
 
     @Override
     public CompletableFuture<TxnResult> run(Context context) {
+      Transactions transactions = context.capability(Transactions.class);
       var _ = transactions.check(transaction);
       Caller caller = context.caller();
       Authorizer rules = caller.authorizer();
@@ -73,8 +73,7 @@ public final class TxnOperations {
   /// the commit, it would be too late to refuse them or to arrange for streaming.
   ///
   /// @param requestBytes the length of the request
-  public record MayExceed(
-      Transactions transactions, long limitBytes, TxnCommand transaction, long requestBytes)
+  public record MayExceed(long limitBytes, TxnCommand transaction, long requestBytes)
       implements Action<Boolean> {
     @Override
     public Permission permission(Context context) {
@@ -83,7 +82,7 @@ public final class TxnOperations {
 
     @Override
     public CompletableFuture<Boolean> run(Context context) {
-      var _ = transactions.check(transaction);
+      var _ = context.capability(Transactions.class).check(transaction);
       Snapshot state = context.snapshot();
       return CompletableFuture.completedFuture(
           new TxnPermissions(context.caller().authorizer(), state, context.probePermissions())

@@ -31,15 +31,14 @@ public final class CaOperations {
 
   /// Completes when the authority exists, which the reads of it need. The leader creates a missing
   /// one.
-  public static CompletableFuture<?> whenCreated(
-      Gateway gateway, Envelope envelope, ServiceAuthority authority) {
+  public static CompletableFuture<?> whenCreated(Gateway gateway, Envelope envelope) {
     return gateway
         .read(envelope, new Stored(), QueryOptions.STALE)
         .thenCompose(stored ->
             stored
                 .value()
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> gateway.execute(envelope, new GetOrCreate(authority))));
+                .orElseGet(() -> gateway.execute(envelope, new GetOrCreate())));
   }
 
   /// The public part of the authority; empty if there is none yet.
@@ -62,7 +61,7 @@ public final class CaOperations {
   }
 
   /// Returns the public part of the authority and its rate limit. Creates it if there is none.
-  public record GetOrCreate(ServiceAuthority authority) implements Action<ServiceCa> {
+  public record GetOrCreate() implements Action<ServiceCa> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -70,7 +69,8 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<ServiceCa> run(Context context) {
-      return blocking(authority::getOrCreate).thenApply(GetOrCreate::forAgents);
+      return blocking(context.capability(ServiceAuthority.class)::getOrCreate)
+          .thenApply(GetOrCreate::forAgents);
     }
 
     public static ServiceCa forAgents(ServiceCa ca) {
@@ -122,8 +122,7 @@ public final class CaOperations {
   }
 
   /// As [ServiceAuthority#configure].
-  public record Configure(ServiceAuthority authority, CaConfiguration wanted)
-      implements Action<Void> {
+  public record Configure(CaConfiguration wanted) implements Action<Void> {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_WRITE;
@@ -137,14 +136,16 @@ public final class CaOperations {
             "could not initialize provider: unknown CA provider " + Quoting.go(wanted.provider()));
       }
       return CompletableFuture.runAsync(
-          () -> authority.configure(CaSettings.parse(wanted.config()), wanted.force()),
+          () ->
+              context
+                  .capability(ServiceAuthority.class)
+                  .configure(CaSettings.parse(wanted.config()), wanted.force()),
           Thread::startVirtualThread);
     }
   }
 
   /// As [CaClient#signLeaf].
-  public record SignLeaf(ServiceAuthority authority, String service, Bytes publicKey)
-      implements Action<CaClient.Signed> {
+  public record SignLeaf(String service, Bytes publicKey) implements Action<CaClient.Signed> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.WRITE, service);
@@ -152,13 +153,15 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<CaClient.Signed> run(Context context) {
-      return blocking(() -> authority.signLeaf(context.caller().id(), service, publicKey));
+      return blocking(() ->
+          context
+              .capability(ServiceAuthority.class)
+              .signLeaf(context.caller().id(), service, publicKey));
     }
   }
 
   /// As [ServiceAuthority#signRequest].
-  public record SignRequest(ServiceAuthority authority, LeafRequest request, String domain)
-      implements Action<IssuedLeaf> {
+  public record SignRequest(LeafRequest request, String domain) implements Action<IssuedLeaf> {
     @Override
     public Permission permission(Context context) {
       return request.permission();
@@ -166,12 +169,15 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<IssuedLeaf> run(Context context) {
-      return blocking(() -> authority.signRequest(context.caller().id(), request, domain));
+      return blocking(() ->
+          context
+              .capability(ServiceAuthority.class)
+              .signRequest(context.caller().id(), request, domain));
     }
   }
 
   /// As [CaClient#signIntermediate].
-  public record SignIntermediate(ServiceAuthority authority, String keyType, Bytes publicKey)
+  public record SignIntermediate(String keyType, Bytes publicKey)
       implements Action<CaClient.Signed> {
     @Override
     public Permission permission(Context context) {
@@ -180,7 +186,10 @@ public final class CaOperations {
 
     @Override
     public CompletableFuture<CaClient.Signed> run(Context context) {
-      return blocking(() -> authority.signIntermediate(context.caller().id(), keyType, publicKey));
+      return blocking(() ->
+          context
+              .capability(ServiceAuthority.class)
+              .signIntermediate(context.caller().id(), keyType, publicKey));
     }
   }
 

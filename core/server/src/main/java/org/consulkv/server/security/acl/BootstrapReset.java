@@ -17,14 +17,13 @@ import org.consulkv.server.engine.permission.Permission;
 /// refusal to bootstrap names; it counts once.
 ///
 /// @param dataDir empty for an agent that keeps nothing on disk
-public record BootstrapReset(
-    TokenWrites.BootstrapReservation reservation, Optional<Path> dataDir, String secret)
+public record BootstrapReset(Optional<Path> dataDir, String secret)
     implements AclWrite.Global<TokenView> {
   private static final String FILE = "acl-bootstrap-reset";
 
   @Override
   public void validate() {
-    new TokenWrites.Bootstrap(reservation, 0, secret).validate();
+    new TokenWrites.Bootstrap(0, secret).validate();
   }
 
   @Override
@@ -35,7 +34,7 @@ public record BootstrapReset(
   @Override
   public CompletableFuture<TokenView> run(Context context) {
     return CompletableFuture.supplyAsync(this::index, Thread::startVirtualThread)
-        .thenCompose(index -> new TokenWrites.Bootstrap(reservation, index, secret).run(context))
+        .thenCompose(index -> new TokenWrites.Bootstrap(index, secret).run(context))
         .thenApplyAsync(
             token -> {
               clear();

@@ -100,8 +100,7 @@ public final class TokenWrites {
   ///
   /// @param resetIndex allows it once more if it is the index that the refusal named; else 0
   /// @param secret a UUID; empty for a random one
-  public record Bootstrap(BootstrapReservation reservation, long resetIndex, String secret)
-      implements AclWrite.Global<TokenView> {
+  public record Bootstrap(long resetIndex, String secret) implements AclWrite.Global<TokenView> {
     @Override
     public void validate() {
       if (!secret.isEmpty() && AclId.parse(secret).isEmpty()) {
@@ -116,7 +115,7 @@ public final class TokenWrites {
 
     @Override
     public CompletableFuture<TokenView> run(Context context) {
-      String reserved = reservation.secret;
+      String reserved = context.capability(BootstrapReservation.class).secret;
       if (!reserved.isEmpty()
           && !reserved.equals(secret)
           && AclQueries.resetIndex(context.snapshot()).isEmpty()) {
@@ -151,8 +150,7 @@ public final class TokenWrites {
 
   /// Makes this server refuse the first bootstrap with any other secret, so that no client can
   /// precede the agent.
-  public record ReserveBootstrap(BootstrapReservation reservation, String secret)
-      implements Action<Void> {
+  public record ReserveBootstrap(String secret) implements Action<Void> {
     @Override
     public boolean usesState() {
       return false;
@@ -165,7 +163,7 @@ public final class TokenWrites {
 
     @Override
     public CompletableFuture<Void> run(Context context) {
-      reservation.secret = secret;
+      context.capability(BootstrapReservation.class).secret = secret;
       return completedFuture(null);
     }
 

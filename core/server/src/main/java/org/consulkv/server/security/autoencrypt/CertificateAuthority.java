@@ -80,8 +80,7 @@ public final class CertificateAuthority {
   ///
   /// @param request has none of the names of servers
   /// @param publicKey an elliptic curve key in X.509's encoding
-  public record Sign(
-      CertificateAuthority authority, String node, CertificateRequest request, Bytes publicKey)
+  public record Sign(String node, CertificateRequest request, Bytes publicKey)
       implements Action<Signed> {
     public static Permission permission(String node) {
       return Permission.of(Resource.NODE, Access.WRITE, node)
@@ -95,17 +94,18 @@ public final class CertificateAuthority {
 
     @Override
     public CompletableFuture<Signed> run(Context context) {
+      CertificateAuthority authority = context.capability(CertificateAuthority.class);
       CallerId caller = context.caller().id();
       if (!authority.signing.tryReserve(caller, 1)) {
         throw new ApiException(ErrorKind.REFUSED, "too many certificate requests; try again later");
       }
       CompletableFuture<Signed> signed =
-          CompletableFuture.supplyAsync(this::sign, Thread::startVirtualThread);
+          CompletableFuture.supplyAsync(() -> sign(authority), Thread::startVirtualThread);
       var _ = signed.whenComplete((_, _) -> authority.signing.release(caller, 1));
       return signed.copy(); // cancelling the call must not release the permit early
     }
 
-    private Signed sign() {
+    private Signed sign(CertificateAuthority authority) {
       PublicKey key;
       try {
         key = KeyPairs.decodePublic("EC", publicKey.toArray());

@@ -61,8 +61,7 @@ public final class LoginOperations {
   }
 
   /// Exchanges the bearer token of another system for a token.
-  public record Login(AuthMethods methods, Credentials given, String client)
-      implements Open<TokenView> {
+  public record Login(Credentials given, String client) implements Open<TokenView> {
     @Override
     public CompletableFuture<TokenView> run(Context context) {
       String description = description("token created via login", given.meta());
@@ -71,7 +70,10 @@ public final class LoginOperations {
           given.authMethod(),
           (method, rules) ->
               new AuthMethods.Accepted(
-                  description, methods.login(method, rules, given.bearerToken(), client)));
+                  description,
+                  context
+                      .capability(AuthMethods.class)
+                      .login(method, rules, given.bearerToken(), client)));
     }
   }
 
@@ -87,8 +89,7 @@ public final class LoginOperations {
   }
 
   /// Begins a login in the browser, and returns the URL to open.
-  public record BeginOidc(AuthMethods methods, OidcStart given, String client)
-      implements Open<String> {
+  public record BeginOidc(OidcStart given, String client) implements Open<String> {
     @Override
     public void validate() {
       require(given.authMethod(), "AuthMethod");
@@ -101,7 +102,8 @@ public final class LoginOperations {
       String description = description("token created via OIDC login", given.meta());
       var request = new OidcRequest(given.redirectUri(), given.clientNonce(), description, client);
       return CompletableFuture.supplyAsync(
-          () -> methods.beginOidc(method, request), Thread::startVirtualThread);
+          () -> context.capability(AuthMethods.class).beginOidc(method, request),
+          Thread::startVirtualThread);
     }
   }
 
@@ -115,8 +117,7 @@ public final class LoginOperations {
             .field("ClientNonce");
   }
 
-  public record CompleteOidc(AuthMethods methods, OidcCallback given, String client)
-      implements Open<TokenView> {
+  public record CompleteOidc(OidcCallback given, String client) implements Open<TokenView> {
     @Override
     public void validate() {
       require(given.authMethod(), "AuthMethod");
@@ -130,8 +131,10 @@ public final class LoginOperations {
           context,
           given.authMethod(),
           (method, rules) ->
-              methods.completeOidc(
-                  method, rules, given.state(), given.code(), given.clientNonce(), client));
+              context
+                  .capability(AuthMethods.class)
+                  .completeOidc(
+                      method, rules, given.state(), given.code(), given.clientNonce(), client));
     }
   }
 

@@ -39,7 +39,7 @@ public record ReplicationStatus(
           .field("LastErrorMessage", "status.lastErrorMessage");
 
   /// Reads the status, which is public, as in Consul.
-  public record Get(AclReplicator replicator) implements Action<ReplicationStatus> {
+  public record Get() implements Action<ReplicationStatus> {
     @Override
     public Permission permission(Context context) {
       return Permission.NONE;
@@ -48,7 +48,8 @@ public record ReplicationStatus(
     @Override
     public CompletableFuture<ReplicationStatus> run(Context context) {
       return completedFuture(
-          new ReplicationStatus(context.aclSettings().secondary(), replicator.status()));
+          new ReplicationStatus(
+              context.aclSettings().secondary(), context.capability(AclReplicator.class).status()));
     }
   }
 

@@ -59,8 +59,7 @@ class SnapshotOperationsTest {
     long before = node.store.snapshot().index();
 
     node.server
-        .capabilities()
-        .snapshots()
+        .capability(SnapshotOperations.class)
         .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
 
     assertThat(value("key7")).isEqualTo("a value that takes some room 7");
@@ -100,8 +99,7 @@ class SnapshotOperationsTest {
     ask("missing", Long.MAX_VALUE);
     assertThat(answered).isEmpty();
     node.server
-        .capabilities()
-        .snapshots()
+        .capability(SnapshotOperations.class)
         .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     assertThat(answered).hasSize(2);
     assertThat(node.server.blockingQueries().parked()).isZero();
@@ -115,8 +113,7 @@ class SnapshotOperationsTest {
     node.put("a", "2");
     long lost = node.get("a").orElseThrow().modifyIndex();
     node.server
-        .capabilities()
-        .snapshots()
+        .capability(SnapshotOperations.class)
         .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
     long restored = node.store.snapshot().restoreIndex();
 
@@ -142,7 +139,9 @@ class SnapshotOperationsTest {
     archive[archive.length / 2] ^= 1;
     InputStream damaged = new ByteArrayInputStream(archive);
     assertThatThrownBy(() ->
-            node.server.capabilities().snapshots().restore(Caller.SYSTEM, damaged, spool, false))
+            node.server
+                .capability(SnapshotOperations.class)
+                .restore(Caller.SYSTEM, damaged, spool, false))
         .isInstanceOf(ApiException.class);
     assertThat(value("a")).isEqualTo("2");
     assertThat(node.store.snapshot().index()).isEqualTo(index);
@@ -152,7 +151,7 @@ class SnapshotOperationsTest {
   void refusesASecondRestoreAtTheSameTime() throws IOException {
     node.put("a", "1");
     byte[] archive = save();
-    SnapshotOperations snapshots = node.server.capabilities().snapshots();
+    SnapshotOperations snapshots = node.server.capability(SnapshotOperations.class);
     InputStream outer =
         new FilterInputStream(new ByteArrayInputStream(archive)) {
           @Override
@@ -187,8 +186,7 @@ class SnapshotOperationsTest {
             .gateway()
             .execute(
                 Envelope.of(caller, Runnable::run),
-                new SnapshotOperations.Restore(
-                    node.server.capabilities().snapshots(), in, spool, false));
+                new SnapshotOperations.Restore(in, spool, false));
 
     assertThatThrownBy(restore::join).cause().isInstanceOf(PermissionDeniedException.class);
     assertThat(value("a")).isEqualTo("2");
@@ -231,9 +229,7 @@ class SnapshotOperationsTest {
             CallerId.ofAddress(address));
     return node.server
         .gateway()
-        .execute(
-            Envelope.of(caller, Runnable::run),
-            new SnapshotOperations.Save(node.server.capabilities().snapshots(), false));
+        .execute(Envelope.of(caller, Runnable::run), new SnapshotOperations.Save(false));
   }
 
   @Test
@@ -242,20 +238,21 @@ class SnapshotOperationsTest {
     byte[] archive = save();
     node.log.failWith(Reason.STORAGE);
     InputStream in = new ByteArrayInputStream(archive);
-    assertThatThrownBy(
-            () -> node.server.capabilities().snapshots().restore(Caller.SYSTEM, in, spool, false))
+    assertThatThrownBy(() ->
+            node.server
+                .capability(SnapshotOperations.class)
+                .restore(Caller.SYSTEM, in, spool, false))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("the log cannot be written");
     node.log.failWith(null);
     node.server
-        .capabilities()
-        .snapshots()
+        .capability(SnapshotOperations.class)
         .restore(Caller.SYSTEM, new ByteArrayInputStream(archive), spool, false);
   }
 
   private byte[] save() throws IOException {
     var out = new ByteArrayOutputStream();
-    node.server.capabilities().snapshots().save().writeTo(out);
+    node.server.capability(SnapshotOperations.class).save().writeTo(out);
     return out.toByteArray();
   }
 

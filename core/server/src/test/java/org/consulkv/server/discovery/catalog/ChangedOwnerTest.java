@@ -24,6 +24,7 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
+import org.consulkv.server.keyvalue.kv.LockDelays;
 import org.consulkv.server.keyvalue.txn.Transactions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
@@ -157,7 +158,7 @@ class ChangedOwnerTest {
         new Transactions(
             server.server.writes(),
             this::state,
-            server.server.capabilities().lockDelays(),
+            server.server.capability(LockDelays.class),
             new ProbePermissions(new FakeClusterMembers()),
             64);
     var delete = new TxnOp.ServiceOp(CatalogVerb.DELETE, Service.of("n", "s", "web", 0));

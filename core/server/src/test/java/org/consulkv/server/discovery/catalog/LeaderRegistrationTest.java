@@ -8,6 +8,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
@@ -53,10 +54,10 @@ class LeaderRegistrationTest {
   @Test
   void newLeaderCanHoldSessionsWithTheDefaultCheck() {
     assertThat(
-            node.server.capabilities().sessions().create(NewSession.of("node1"), CallerId.SYSTEM))
+            node.server.capability(Sessions.class).create(NewSession.of("node1"), CallerId.SYSTEM))
         .isCompleted();
     assertThat(
-            node.server.capabilities().sessions().create(NewSession.of("other"), CallerId.SYSTEM))
+            node.server.capability(Sessions.class).create(NewSession.of("other"), CallerId.SYSTEM))
         .isCompletedExceptionally();
   }
 

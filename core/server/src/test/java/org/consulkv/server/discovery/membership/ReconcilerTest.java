@@ -11,9 +11,11 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.removal.BrakeSettings;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
@@ -75,8 +77,7 @@ class ReconcilerTest {
     var session =
         leader
             .server
-            .capabilities()
-            .sessions()
+            .capability(Sessions.class)
             .create(NewSession.of("web1"), CallerId.SYSTEM)
             .join();
     leader.lock("lock", session.toString());
@@ -306,15 +307,13 @@ class ReconcilerTest {
   void theBrakeKeepsNodesButNeitherTheirSessionsNorThoseForcedToLeave() {
     leader
         .server
-        .capabilities()
-        .removals()
+        .capability(Removals.class)
         .configure(new BrakeSettings(50, 3, Duration.ofMinutes(20)));
     join(6);
     var session =
         leader
             .server
-            .capabilities()
-            .sessions()
+            .capability(Sessions.class)
             .create(NewSession.of("web1"), CallerId.SYSTEM)
             .join();
     leader.lock("lock", session.toString());

@@ -239,13 +239,11 @@ class PreparedQueriesTest {
   private QueryId store(String name, ServiceQuery target, Template template) {
     var query =
         new PreparedQuery(new QueryId(new UUID(0, 0)), name, "", "", target, "", template, 0, 0);
-    return one.run(new QueryOperations.Create(one.server.capabilities().queries(), "", query))
-        .join();
+    return one.run(new QueryOperations.Create("", query)).join();
   }
 
   private Optional<QueryResult> execute(String name, ExecuteOptions options) {
-    return one.run(new QueryOperations.Execute(one.server.capabilities().queries(), name, options))
-        .join();
+    return one.run(new QueryOperations.Execute(name, options)).join();
   }
 
   private List<String> found(String name) {

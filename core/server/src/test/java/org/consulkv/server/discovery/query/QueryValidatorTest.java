@@ -113,7 +113,6 @@ class QueryValidatorTest {
   private void create(String name, ServiceQuery target, String ttl, Template template) {
     var query =
         new PreparedQuery(new QueryId(new UUID(0, 0)), name, "", "", target, ttl, template, 0, 0);
-    var _ =
-        one.run(new QueryOperations.Create(one.server.capabilities().queries(), "", query)).join();
+    var _ = one.run(new QueryOperations.Create("", query)).join();
   }
 }

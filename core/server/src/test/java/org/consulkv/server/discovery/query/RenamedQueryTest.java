@@ -32,10 +32,7 @@ class RenamedQueryTest {
 
   @Test
   void aQueryThatIsRenamedAfterItsAuthorizationIsAuthorizedAgain() {
-    String id =
-        one.run(new QueryOperations.Create(one.server.capabilities().queries(), "", named("mine")))
-            .join()
-            .text();
+    String id = one.run(new QueryOperations.Create("", named("mine"))).join().text();
     Authorizer rules =
         Authorizer.of(RuleParser.parse("query \"mine\" { policy = \"write\" }"), false);
     Action<Void> deleteDuringRename =

@@ -78,11 +78,11 @@ class RemovalOperationsTest {
   }
 
   private List<String> held(Caller caller, String... services) {
-    return run(caller, new RemovalOperations.HeldServices(removals, List.of(services))).services();
+    return run(caller, new RemovalOperations.HeldServices(List.of(services))).services();
   }
 
   private List<Group> shown(Caller caller) {
-    return run(caller, new RemovalOperations.Status(removals)).holds().stream()
+    return run(caller, new RemovalOperations.Status()).holds().stream()
         .map(RemovalBrake.Hold::group)
         .toList();
   }
@@ -134,7 +134,7 @@ class RemovalOperationsTest {
     node.time.advance(HALF.maxHold());
 
     for (Caller caller : List.of(NOBODY, Caller.SYSTEM)) {
-      assertThat(run(caller, new RemovalOperations.HeldServices(removals, List.of("web"))))
+      assertThat(run(caller, new RemovalOperations.HeldServices(List.of("web"))))
           .isEqualTo(new RemovalOperations.Held(List.of("web"), HALF.maxHold()));
     }
   }
@@ -146,7 +146,7 @@ class RemovalOperationsTest {
     node.log.lead(false);
     node.log.lead(true);
 
-    assertThat(run(NOBODY, new RemovalOperations.HeldServices(removals, List.of("web"))).maxHold())
+    assertThat(run(NOBODY, new RemovalOperations.HeldServices(List.of("web"))).maxHold())
         .isGreaterThan(Duration.ofDays(365));
   }
 

@@ -78,13 +78,13 @@ class WritesToAFullServerTest {
     var source = new TestServer();
     source.put("restored", VALUE.repeat(10));
     var archive = new ByteArrayOutputStream();
-    source.server.capabilities().snapshots().save().writeTo(archive);
-    var restore = one.server.capabilities().snapshots();
+    source.server.capability(SnapshotOperations.class).save().writeTo(archive);
+    var restore = one.server.capability(SnapshotOperations.class);
     Supplier<CompletableFuture<Void>> run =
         () ->
             one.run(
                 new SnapshotOperations.Restore(
-                    restore, new ByteArrayInputStream(archive.toByteArray()), spool, false));
+                    new ByteArrayInputStream(archive.toByteArray()), spool, false));
     assertThatThrownBy(() -> run.get().join()).hasMessageContaining("nearly full");
     for (int i = 0; i < written; i++) {
       one.delete("key" + i);

@@ -302,9 +302,7 @@ class GatewayTest {
     var id = new SessionId(new UUID(1, 2));
     node.log.lead(false);
     CompletableFuture<Void> destroyed =
-        run(
-            caller("a/", Access.WRITE),
-            new SessionOperations.Destroy(node.server.capabilities().sessions(), id.text()));
+        run(caller("a/", Access.WRITE), new SessionOperations.Destroy(id.text()));
 
     // A new leader applies the commands of its predecessor after it has received the request.
     node.log.lead(true);
@@ -380,8 +378,7 @@ class GatewayTest {
 
     var result =
         gateway.execute(
-            Envelope.ofSystem().forwardedBy(forward),
-            new RaftOperations.Configuration(node.server.capabilities().raft()));
+            Envelope.ofSystem().forwardedBy(forward), new RaftOperations.Configuration());
 
     assertThat(result).isNotDone();
     assertThat(forward.chosen).containsExactly("leader");
@@ -394,7 +391,7 @@ class GatewayTest {
     node.log.nameLeader("other");
     node.log.health().set(new ServerCondition(ServerCondition.Cause.DIVERGED_STATE, ""));
     Envelope envelope = Envelope.ofSystem().forwardedBy(forward);
-    var health = new AutopilotOperations.Health(node.server.capabilities().autopilot());
+    var health = new AutopilotOperations.Health();
     List<CompletableFuture<?>> results = new ArrayList<>();
 
     gateway.admit(

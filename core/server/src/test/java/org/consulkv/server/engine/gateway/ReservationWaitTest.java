@@ -28,6 +28,8 @@ import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.session.NewSession;
 import org.consulkv.server.keyvalue.session.SessionOperations;
+import org.consulkv.server.keyvalue.session.Sessions;
+import org.consulkv.server.keyvalue.txn.Transactions;
 import org.consulkv.server.keyvalue.txn.TxnOperations;
 import org.consulkv.state.Reservation;
 import org.consulkv.state.Snapshot;
@@ -150,9 +152,7 @@ class ReservationWaitTest {
   void delaysATransactionThatListsASurroundingTree() {
     var _ = rollBack();
     var list = new TxnOp.KvOp(KvVerb.GET_TREE, Key.of("b"), Bytes.EMPTY, 0, 0, "");
-    var read =
-        new TxnOperations.Run(
-            node.server.capabilities().transactions(), new TxnCommand(List.of(list)));
+    var read = new TxnOperations.Run(new TxnCommand(List.of(list)));
 
     var current = node.run(read);
     var stale = node.server.gateway().execute(Envelope.ofSystem(), read, QueryOptions.STALE);
@@ -176,7 +176,7 @@ class ReservationWaitTest {
   }
 
   private String session() {
-    var sessions = node.server.capabilities().sessions();
+    var sessions = node.server.capability(Sessions.class);
     return sessions.create(NewSession.of("node1"), CallerId.SYSTEM).join().text();
   }
 
@@ -191,15 +191,14 @@ class ReservationWaitTest {
     var operation = new TxnOp.KvOp(KvVerb.LOCK, key, Bytes.EMPTY, 0, 0, other);
     var inTransaction =
         node.server
-            .capabilities()
-            .transactions()
+            .capability(Transactions.class)
             .write(
                 Authorizer.UNRESTRICTED,
                 new TxnCommand(List.of(operation)),
                 CallerId.SYSTEM,
                 () -> "");
     var free = node.write(new KvCommand.Lock(INSIDE, Bytes.EMPTY, 0, other));
-    node.run(new SessionOperations.Destroy(node.server.capabilities().sessions(), holder)).join();
+    node.run(new SessionOperations.Destroy(holder)).join();
 
     finish();
 

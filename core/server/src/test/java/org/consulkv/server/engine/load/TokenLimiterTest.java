@@ -265,9 +265,7 @@ class TokenLimiterTest {
   }
 
   private CompletableFuture<Void> heartbeat(String status, String note) {
-    return run(
-        new KeyCheckOperations.Heartbeat(
-            node.server.capabilities().keyChecks(), KEY, status, note));
+    return run(new KeyCheckOperations.Heartbeat(KEY, status, note));
   }
 
   private <R> CompletableFuture<R> run(Action<R> action) {

@@ -11,6 +11,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.Command;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.kv.Key;
@@ -62,7 +63,8 @@ class CommandCostTest {
 
   @Test
   void endingASessionCostsItsLocksAlsoThroughItsNode() {
-    SessionId session = node.server.capabilities().sessions().create(ASKED, CallerId.SYSTEM).join();
+    SessionId session =
+        node.server.capability(Sessions.class).create(ASKED, CallerId.SYSTEM).join();
     var destroy = new SessionCommand.Destroy(session);
     var deregister = new CatalogCommand.Deregister("node1", "", "");
     assertThat(List.of(cost(destroy), cost(deregister))).allMatch(cost -> cost < 10);

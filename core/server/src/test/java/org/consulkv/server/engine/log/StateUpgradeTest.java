@@ -148,7 +148,7 @@ class StateUpgradeTest {
     var archive = new ByteArrayOutputStream();
     Server newer = new TestServer().server;
     propose(newer, new Command.RaiseVersion(StateVersion.latest()));
-    newer.capabilities().snapshots().save().writeTo(archive);
+    newer.capability(SnapshotOperations.class).save().writeTo(archive);
     addServer("s2", true, 1);
     Server server = startOnOldState();
     long index = store.snapshot().index();
@@ -168,9 +168,7 @@ class StateUpgradeTest {
     var in = new ByteArrayInputStream(archive.toByteArray());
     server
         .gateway()
-        .execute(
-            Envelope.ofSystem(),
-            new SnapshotOperations.Restore(server.capabilities().snapshots(), in, spool, false))
+        .execute(Envelope.ofSystem(), new SnapshotOperations.Restore(in, spool, false))
         .join();
   }
 

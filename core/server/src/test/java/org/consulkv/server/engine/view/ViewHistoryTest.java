@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.ReadContext;
+import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.keyvalue.kv.KeySubject;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvEntry;
 import org.junit.jupiter.api.Test;
@@ -14,8 +20,28 @@ class ViewHistoryTest {
   private final TestServer test = new TestServer();
   private final ViewHistory history = new ViewHistory(() -> 16_384);
 
+  /// Like [CurrentView], with a history of its own.
+  private record OwnView(KeySubject of, ViewHistory history) implements Read<View<KvEntry>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public ResultFilter<View<KvEntry>> filter() {
+      return ResultFilter.whileReading(of::mayReadAll);
+    }
+
+    @Override
+    public Indexed<View<KvEntry>> evaluate(ReadContext context) {
+      return new CurrentView.Latest(of)
+          .evaluate(context)
+          .map(latest -> history.view(of, latest, context));
+    }
+  }
+
   private View<KvEntry> read(String prefix) {
-    var read = new CurrentView<>(new KeySubject(Key.of(prefix), true), history);
+    var read = new OwnView(new KeySubject(Key.of(prefix), true), history);
     return test.server.gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE).join().value();
   }
 

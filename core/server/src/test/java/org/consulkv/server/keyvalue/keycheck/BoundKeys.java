@@ -97,10 +97,7 @@ final class BoundKeys {
   }
 
   void heartbeat(String key, String status) {
-    node.run(
-            new KeyCheckOperations.Heartbeat(
-                node.server.capabilities().keyChecks(), Key.of(key), status, ""))
-        .join();
+    node.run(new KeyCheckOperations.Heartbeat(Key.of(key), status, "")).join();
   }
 
   KeyHealth health(String key) {

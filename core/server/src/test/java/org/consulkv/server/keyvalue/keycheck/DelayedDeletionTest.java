@@ -31,7 +31,7 @@ class DelayedDeletionTest {
   private final FakeClusterMembers pool = new FakeClusterMembers();
   private final BoundKeys keys = new BoundKeys(new TestServer(pool));
   private final TestServer node = keys.node;
-  private final Removals removals = node.server.capabilities().removals();
+  private final Removals removals = node.server.capability(Removals.class);
 
   private void put(String key, String check) {
     var named = List.of(new Binding.CheckRef(BoundKeys.NODE, check));

@@ -43,12 +43,7 @@ class KvMaintenanceTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(
-                node.server.capabilities().lockDelays(),
-                new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0),
-                ttl,
-                true,
-                null))
+            new KvWrites.Put(new KvCommand.Set(Key.of(key), Bytes.EMPTY, 0), ttl, true, null))
         .join();
   }
 
@@ -61,12 +56,7 @@ class KvMaintenanceTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(
-                node.server.capabilities().lockDelays(),
-                new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0),
-                ttl,
-                true,
-                null))
+            new KvWrites.Put(new KvCommand.Set(Key.of("a"), Bytes.EMPTY, 0), ttl, true, null))
         .join();
     Duration served = Duration.ofMillis(gen.below((int) ttl.toMillis()));
     first.time.advance(served);

@@ -59,14 +59,14 @@ class SessionSimulationTest {
     var asked =
         new NewSession(
             "node1", "", lockDelay, "", ttl.toSeconds() + "s", List.of(), List.of(), List.of());
-    String id = node.server.capabilities().sessions().create(asked, CallerId.SYSTEM).join().text();
+    String id = node.server.capability(Sessions.class).create(asked, CallerId.SYSTEM).join().text();
     timings.put(id, new Timing(ttl, lockDelay, node.time.nanos()));
   }
 
   private void renew(Gen gen) {
     if (leads && !timings.isEmpty()) {
       String id = gen.oneOf(known());
-      assertThat(node.server.capabilities().sessions().renew(id)).isPresent();
+      assertThat(node.server.capability(Sessions.class).renew(id)).isPresent();
       Timing timing = timing(id);
       timings.put(id, new Timing(timing.ttl(), timing.lockDelay(), node.time.nanos()));
     }
@@ -76,7 +76,7 @@ class SessionSimulationTest {
     if (leads && !timings.isEmpty()) {
       String id = gen.oneOf(known());
       ends(id, held());
-      node.server.capabilities().sessions().destroy(id, CallerId.SYSTEM).join();
+      node.server.capability(Sessions.class).destroy(id, CallerId.SYSTEM).join();
       timings.remove(id);
     }
   }

@@ -22,7 +22,7 @@ class SessionsTest {
   private static final Duration TTL = Duration.ofSeconds(10);
 
   private final TestServer node = new TestServer();
-  private final Sessions sessions = node.server.capabilities().sessions();
+  private final Sessions sessions = node.server.capability(Sessions.class);
 
   @Test
   void expireAfterTwiceTheirTtlAndReleaseTheirLocks() {

@@ -13,6 +13,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class TransactionsTest {
   private final TestServer node = new TestServer();
-  private final Transactions transactions = node.server.capabilities().transactions();
+  private final Transactions transactions = node.server.capability(Transactions.class);
 
   @Test
   void transactionMayHave128OperationsAndNoMore() {
@@ -55,7 +56,7 @@ class TransactionsTest {
     String holder = session(Duration.ofSeconds(10));
     String other = session(Duration.ZERO);
     node.lock("a", holder);
-    node.server.capabilities().sessions().destroy(holder, CallerId.SYSTEM).join();
+    node.server.capability(Sessions.class).destroy(holder, CallerId.SYSTEM).join();
 
     assertThat(write(set("b"), kv(KvVerb.LOCK, "a", other)))
         .isEqualTo(
@@ -98,7 +99,7 @@ class TransactionsTest {
 
   private String session(Duration lockDelay) {
     var asked = new NewSession("node1", "", lockDelay, "", "", List.of(), List.of(), List.of());
-    return node.server.capabilities().sessions().create(asked, CallerId.SYSTEM).join().text();
+    return node.server.capability(Sessions.class).create(asked, CallerId.SYSTEM).join().text();
   }
 
   private static TxnOp set(String key) {

@@ -29,11 +29,11 @@ record AclClient(Server server) {
   }
 
   void reserveBootstrap(String secret) {
-    run(new TokenWrites.ReserveBootstrap(server.capabilities().bootstrap(), secret)).join();
+    run(new TokenWrites.ReserveBootstrap(secret)).join();
   }
 
   CompletableFuture<Token> bootstrap(long resetIndex, String secret) {
-    return token(new TokenWrites.Bootstrap(server.capabilities().bootstrap(), resetIndex, secret));
+    return token(new TokenWrites.Bootstrap(resetIndex, secret));
   }
 
   CompletableFuture<Token> createToken(NewToken token) {

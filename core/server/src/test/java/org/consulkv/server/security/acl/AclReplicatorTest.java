@@ -47,7 +47,7 @@ class AclReplicatorTest {
   }
 
   private AclReplicator.Status status() {
-    return servers.secondary.capabilities().aclReplicator().status();
+    return servers.secondary.capability(AclReplicator.class).status();
   }
 
   @SeededTest(runs = 40)
@@ -56,7 +56,7 @@ class AclReplicatorTest {
     for (int step = 0; step < 80; step++) {
       switch (gen.below(10)) {
         case 0 -> pair.reachable = !pair.reachable;
-        case 1 -> pair.secondary.capabilities().aclReplicator().restart();
+        case 1 -> pair.secondary.capability(AclReplicator.class).restart();
         case 2 -> pair.advanceSeconds(gen.below(20));
         default -> pair.primary.writes().propose(change(gen, step)).join();
       }
@@ -197,7 +197,7 @@ class AclReplicatorTest {
   @Test
   void discardsTheAnswerToAFormerLeader() {
     servers.advanceSeconds(1);
-    servers.secondary.capabilities().aclReplicator().stop();
+    servers.secondary.capability(AclReplicator.class).stop();
     Token token = servers.token(READ);
     servers.advanceSeconds(100);
     assertThat(servers.access(token.secret())).isEqualTo("ACL not found");
@@ -224,7 +224,7 @@ class AclReplicatorTest {
   @Test
   void appliesNoAnswerThatArrivesAfterItHasStopped() {
     Queue<Runnable> delayed = new ArrayDeque<>();
-    AclReplicator replicator = servers.secondary.capabilities().aclReplicator();
+    AclReplicator replicator = servers.secondary.capability(AclReplicator.class);
     replicator.connect(servers, () -> ReplicatedServers.ROOT, delayed::add);
     servers.advanceSeconds(0);
     assertThat(status().running()).isTrue();

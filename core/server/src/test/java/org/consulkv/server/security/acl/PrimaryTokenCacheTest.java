@@ -36,9 +36,7 @@ class PrimaryTokenCacheTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(
-                servers.secondary.capabilities().lockDelays(),
-                new KvCommand.Set(Key.of("before"), Bytes.EMPTY, 0)))
+            new KvWrites.Put(new KvCommand.Set(Key.of("before"), Bytes.EMPTY, 0)))
         .join();
     long index = servers.secondary.store().snapshot().index();
     servers.access(secret);
@@ -47,9 +45,7 @@ class PrimaryTokenCacheTest {
         .gateway()
         .execute(
             Envelope.ofSystem(),
-            new KvWrites.Put(
-                servers.secondary.capabilities().lockDelays(),
-                new KvCommand.Set(Key.of("after"), Bytes.EMPTY, 0)))
+            new KvWrites.Put(new KvCommand.Set(Key.of("after"), Bytes.EMPTY, 0)))
         .join();
 
     assertThat(servers.resolved(secret).changeIndex()).isEqualTo(index);
@@ -207,7 +203,7 @@ class PrimaryTokenCacheTest {
   void stopsCallingThePrimaryWhenItIsDisconnected() {
     servers.access(ReplicatedServers.ROOT);
 
-    servers.secondary.capabilities().aclResolver().disconnect();
+    servers.secondary.capability(AclResolver.class).disconnect();
     servers.advanceSeconds(100);
 
     assertThat(servers.calls).isOne();

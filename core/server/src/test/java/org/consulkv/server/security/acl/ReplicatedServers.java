@@ -54,10 +54,9 @@ final class ReplicatedServers implements PrimaryDatacenter {
             Optional.of(new AclSettings.Secondary("dc1", replicatesTokens, TTL, downPolicy)));
     secondary = start(settings);
     secondary
-        .capabilities()
-        .aclResolver()
+        .capability(AclResolver.class)
         .connect(new PrimaryTokenCache(this, time, time, settings));
-    secondary.capabilities().aclReplicator().connect(this, () -> replicationToken, Runnable::run);
+    secondary.capability(AclReplicator.class).connect(this, () -> replicationToken, Runnable::run);
   }
 
   private Server start(AclSettings acl) {
@@ -123,8 +122,8 @@ final class ReplicatedServers implements PrimaryDatacenter {
   /// Resolves a token in the secondary datacenter.
   ResolvedToken resolved(String secret) {
     Snapshot state = secondary.reads().snapshot();
-    secondary.capabilities().aclResolver().load(state, secret).join();
-    return secondary.capabilities().aclResolver().resolve(state, secret);
+    secondary.capability(AclResolver.class).load(state, secret).join();
+    return secondary.capability(AclResolver.class).resolve(state, secret);
   }
 
   /// The token's access to `operator` in the secondary datacenter, or the error message.

@@ -87,10 +87,10 @@ class CertificateAuthorityTest {
     var slow =
         new CertificateAuthority(
             node.server.writes(), node.store::snapshot, node.log::leads, node.time, proceed::join);
+    node.server.provide(CertificateAuthority.class, slow);
     String root = sign(3);
     var sign =
         new CertificateAuthority.Sign(
-            slow,
             "a",
             CertificateRequest.ofAgent("a", List.of("a"), List.of(), Duration.ofDays(3)),
             Bytes.owning(Issuer.newKeys().getPublic().getEncoded()));
