@@ -30,7 +30,6 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y bzip2 ca-certificates git maven
       - uses: actions/checkout@v4
-        with: { fetch-depth: 0 } # RollingUpgradeTest builds release 1.0.0 from its commit
       - run: git config --global safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v4
         with: { distribution: temurin, java-version: 25 }

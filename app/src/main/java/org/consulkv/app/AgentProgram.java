@@ -114,7 +114,6 @@ final class AgentProgram {
         agent.onReload(http::prepare);
         agent.awaitStart();
         ConsulAgents.serve(agent);
-        agent.rpc().setStarting(false);
         var heap = new SystemHeap();
         PauseMonitor.start(dependencies.clock(), pauseTimers, heap, agent.metrics());
         HeapTrimmer.start(

@@ -18,11 +18,6 @@ import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.consulrpc.method.ConsulMethods;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireDecoder;
-import org.consulkv.node.takeover.ConsulCalls;
-import org.consulkv.ports.rpc.CallerRole;
-import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.testkit.machine.Await;
@@ -271,29 +266,5 @@ class ForwardedConsulCallsTest {
         .snapshots()
         .exchange(request.toBytes(), new ByteArrayInputStream(archive), _ -> saved);
     return saved.toByteArray();
-  }
-
-  /// The handler answers as the port of release 1.0.0 does.
-  @Test
-  void namesTheReleaseIfTheLeaderOrTheDatacenterLacksTheCall() {
-    String name = ConsulCalls.CALL.name();
-    for (TestAgent old : List.of(leader, remote)) {
-      RpcMethods port = old.agent.rpc().openTo(CallerRole.SERVER).accepting(Integer.MAX_VALUE);
-      RpcMethods.RpcHandler original = port.handler(name).orElseThrow();
-      port.on(
-          name,
-          _ -> {
-            throw new RpcException(Reason.UNREACHABLE, "unknown method " + name);
-          });
-      try {
-        String request =
-            "{'Op':'set','Datacenter':'" + old.agent.config().node().datacenter() + "'}";
-
-        assertThat(caller.call("KVS.Apply", request).path("Error").asText())
-            .contains("consul-kv 1.1");
-      } finally {
-        port.on(name, original);
-      }
-    }
   }
 }

@@ -101,7 +101,6 @@ final class TestAgent implements AutoCloseable {
     agent.awaitStart();
     ConsulAgents.serve(agent);
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
-    agent.rpc().setStarting(false);
     agent.onReload(http::prepare);
     agent.onReload(watches::prepare);
     watches.prepare(config).run();

@@ -142,7 +142,7 @@ final class ServerNode implements AutoCloseable {
     store.applyLargeCommandsOn(WorkerThreads.of("state-large", 1));
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
-    rpcMethods.setStarting(true);
+
     if (config.consulClients().enabled()) {
       rpcMethods.sharePortWith(ForeignProtocol.NOT_LOADED);
     }

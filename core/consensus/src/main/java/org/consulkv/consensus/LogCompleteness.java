@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 ///   never lost any
 /// @param completeTerm its log has all entries that were committed in terms up to this one
 record LogCompleteness(long doubtTerm, long completeTerm) {
-  /// Protobuf fields that the messages of Ratis lack. Release 1.0.0 ignores them and sends none.
+  /// Protobuf fields that the messages of Ratis lack.
   private static final int DOUBT_FIELD = 8301;
 
   private static final int COMPLETE_FIELD = 8302;

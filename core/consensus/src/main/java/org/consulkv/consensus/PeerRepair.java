@@ -152,9 +152,7 @@ final class PeerRepair {
       boolean justStarted = System.nanoTime() - startedNanos < FIRST_REPORTS.toNanos();
       return justStarted
           ? Optional.empty()
-          : waitBecause(
-              "the repair needs a leader, elected by the other servers, of release 1.1 or later",
-              List.of());
+          : waitBecause("the repair needs a leader, elected by the other servers", List.of());
     }
     if (ownTerm.isEmpty()) {
       // Every candidate for which this server voted has stored that term or a later one.

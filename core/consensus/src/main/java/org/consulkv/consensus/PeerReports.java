@@ -29,7 +29,7 @@ final class PeerReports {
   /// Also the timeout of a call.
   private static final Duration MAX_AGE = Duration.ofSeconds(2);
 
-  /// For a server of release 1.0.0 or of another cluster.
+  /// For a server of another cluster.
   private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofSeconds(5);
 
   private static final Duration FORGET_AFTER = Duration.ofSeconds(30);

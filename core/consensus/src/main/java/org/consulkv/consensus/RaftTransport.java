@@ -62,9 +62,6 @@ final class RaftTransport implements RaftServerRpc {
   /// Messages of Ratis have no field with this number, and its parser ignores the field.
   private static final int CLUSTER_IDENTITY_FIELD = 8300;
 
-  /// Likewise. Its presence says that the sender starts a new term for a damaged follower.
-  private static final int RENEWS_TERM_FIELD = 8301;
-
   /// Limit of the requests that wait for the thread, which may itself wait for a disk that hangs.
   private static final int MAX_QUEUED_REQUESTS = 64;
 
@@ -179,14 +176,14 @@ final class RaftTransport implements RaftServerRpc {
             InstallSnapshotRequestProto.parser(),
             InstallSnapshotRequestProto::getServerRequest,
             request -> {
-              requireAcceptedLeader(request, request.getLeaderTerm());
+              requireAcceptedLeader(request.getLeaderTerm());
               return CompletableFuture.completedFuture(receiver.installSnapshot(request));
             }));
   }
 
   private CompletableFuture<AppendEntriesReplyProto> processAppend(
       AppendEntriesRequestProto request) throws IOException {
-    requireAcceptedLeader(request, request.getLeaderTerm());
+    requireAcceptedLeader(request.getLeaderTerm());
     if (request.getEntriesCount() > 0) {
       CompletableFuture<AppendEntriesReplyProto> written = receiver.append(request);
       elections.saveTerm();
@@ -202,10 +199,9 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   /// Ratis itself rejects the leader of an earlier term, and reports the current one to it.
-  private void requireAcceptedLeader(Message request, long leaderTerm) throws IOException {
+  private void requireAcceptedLeader(long leaderTerm) throws IOException {
     if (leaderTerm >= server.getDivision(RatisNode.GROUP).getInfo().getCurrentTerm()
-        && !rpc.eligibility()
-            .follows(leaderTerm, request.getUnknownFields().hasField(RENEWS_TERM_FIELD))) {
+        && !rpc.eligibility().follows(leaderTerm)) {
       throw new IOException("this server lost the end of its log, and waits for a new term");
     }
   }
@@ -298,20 +294,19 @@ final class RaftTransport implements RaftServerRpc {
     return rpc.call(head.getReplyId().toStringUtf8(), method, encode(request), maxWait);
   }
 
-  /// Encodes the request with the additional fields.
+  /// Encodes the request with the identity of the cluster.
   private Bytes encode(MessageLite request) {
     byte[] cluster = rpc.peerFilter().identity().shared();
 
     byte[] encoded =
         new byte
             [request.getSerializedSize()
-                + CodedOutputStream.computeBoolSize(RENEWS_TERM_FIELD, true)
                 + CodedOutputStream.computeByteArraySize(CLUSTER_IDENTITY_FIELD, cluster)];
     CodedOutputStream out = CodedOutputStream.newInstance(encoded);
     try {
       request.writeTo(out);
       out.writeByteArray(CLUSTER_IDENTITY_FIELD, cluster);
-      out.writeBool(RENEWS_TERM_FIELD, true);
+
       out.checkNoSpaceLeft();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot encode a Raft message", e);

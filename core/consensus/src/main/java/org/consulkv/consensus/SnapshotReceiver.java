@@ -87,8 +87,8 @@ final class SnapshotReceiver implements StateMachineStorage {
     return reply;
   }
 
-  /// Ratis writes to the path that the leader names. One of release 1.0.0 names its own whole path
-  /// if its data directory is relative.
+  /// Ratis writes to the path that the leader names. Another server must not choose where this one
+  /// writes.
   private static InstallSnapshotRequestProto withOwnFileName(InstallSnapshotRequestProto request) {
     String name = SnapshotFiles.name(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()));
     String path = RatisStateMachine.snapshotDirectory(Path.of("")).resolve(name).toString();

@@ -58,9 +58,9 @@ class BallotTest {
   }
 
   @Test
-  void aVoteOfTheFirstReleaseHasNoDoubt() {
+  void aVoteCarriesTheCompletenessOfTheLog() {
     RequestVoteReplyProto plain = RequestVoteReplyProto.getDefaultInstance();
-    assertThat(LogCompleteness.of(plain).doubtTerm()).isZero();
+
     assertThat(LogCompleteness.of(DOUBTING.addTo(plain))).isEqualTo(DOUBTING);
   }
 

@@ -90,7 +90,6 @@ class CatchUpTest {
 
     awaitFollower();
     assertThat(new SnapshotFiles(follower.snapshots()).newestFirst()).hasSize(1);
-    assertThat(leader.config().directory()).as("for followers of release 1.0.0").isAbsolute();
   }
 
   @Test

@@ -216,7 +216,6 @@ class RaftReceiverTest {
     });
   }
 
-  /// A leader of release 1.0.0 sends the whole path if its data directory is relative.
   @Test
   void ignoresTheFileNameOfASnapshot() throws IOException {
     withFollower(_ -> {

@@ -38,7 +38,7 @@ public interface LogHealth {
   }
 
   /// The conditions that other members of the Raft group reported in the last seconds, by node id.
-  /// Every server knows them, also without a leader. Servers of release 1.0.0 report none.
+  /// Every server knows them, also without a leader.
   Map<String, ServerCondition> peers();
 
   /// Registers a listener for changes of [#condition]. It is called in order on a thread of the

@@ -54,16 +54,22 @@ public final class HandshakeFailures {
   }
 
   private void log(@Nullable SocketAddress peer, String reason, boolean notable) {
-    String host = peer instanceof InetSocketAddress inet ? inet.getHostString() : "";
+
     Object address =
         peer instanceof InetSocketAddress inet
-            ? AddressFormat.hostPort(host, inet.getPort())
+            ? AddressFormat.hostPort(inet.getHostString(), inet.getPort())
             : peer;
-    LOG.atLevel(notable && mayWarn(host, reason) ? Level.WARN : Level.DEBUG)
+    LOG.atLevel(notable ? level(peer, reason) : Level.DEBUG)
         .addKeyValue("connection", connection)
         .addKeyValue("address", address)
         .addKeyValue("error", reason)
         .log("TLS handshake failed");
+  }
+
+  /// Counts a message about a refused connection, and returns the level at which to log it.
+  Level level(@Nullable SocketAddress peer, String reason) {
+    String host = peer instanceof InetSocketAddress inet ? inet.getHostString() : "";
+    return mayWarn(host, reason) ? Level.WARN : Level.DEBUG;
   }
 
   synchronized boolean mayWarn(String host, String reason) {

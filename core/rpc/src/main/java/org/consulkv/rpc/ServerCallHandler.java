@@ -137,7 +137,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
                 ? new RpcException(
                     Reason.REFUSED,
                     "the request to " + method + " is longer than " + limitBytes + " bytes")
-                : refusal(methods, caller, method));
+                : refusal(caller, method));
         stopIfAnonymousAndDone(context);
       }
     }
@@ -182,7 +182,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
             .addKeyValue("address", context.channel().remoteAddress())
             .log("refused an RPC that requires the certificate of a server");
       }
-      fail(context, call, refusal(methods, caller, method));
+      fail(context, call, refusal(caller, method));
     }
     stopIfAnonymousAndDone(context);
   }
@@ -194,10 +194,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   }
 
   /// The error for a call that the caller's role does not permit. Another server may accept it.
-  static RpcException refusal(RpcMethods methods, CallerRole caller, String method) {
+  static RpcException refusal(CallerRole caller, String method) {
     return caller == CallerRole.ANONYMOUS
         ? new RpcException(Reason.UNREACHABLE, CallerRole.CERTIFICATE_REQUIRED)
-        : methods.missing(method, ", or it requires the certificate of a server");
+        : RpcMethods.missing(method, ", or it requires the certificate of a server");
   }
 
   private void stopIfAnonymousAndDone(ChannelHandlerContext context) {
@@ -299,7 +299,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     CallMemory.Connection.Call allowance = account.new Call(request.memoryBytes());
     CompletableFuture<Bytes> answer;
     try {
-      RpcHandler handler = methods.handler(method).orElseThrow(() -> methods.missing(method, ""));
+      RpcHandler handler =
+          methods.handler(method).orElseThrow(() -> RpcMethods.missing(method, ""));
       Optional<EventLoop> loop =
           caller == CallerRole.SERVER
               ? Optional.of(context.channel().eventLoop())

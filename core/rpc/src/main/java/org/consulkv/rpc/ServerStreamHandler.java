@@ -96,7 +96,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
       ChannelHandlerContext context, String method, RequestStream in, ResponseStream out) {
     try (var _ = admit(method)) {
       RpcStreamHandler handler =
-          methods.stream(method).orElseThrow(() -> methods.missing(method, ""));
+          methods.stream(method).orElseThrow(() -> RpcMethods.missing(method, ""));
       var _ =
           peer.calls(() -> {
             handler.answer(in, out);
@@ -123,7 +123,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private Turns.Slot admit(String method) {
     if (!methods.permits(caller, method)) {
-      throw ServerCallHandler.refusal(methods, caller, method);
+      throw ServerCallHandler.refusal(caller, method);
     }
     return streams.await(CallerId.ofAddress(peer.ip()));
   }

@@ -116,17 +116,6 @@ class RpcConnectionsTest {
   }
 
   @Test
-  void doesNotCallAMethodUnknownWhileTheServerStarts() {
-    methods.setStarting(true);
-    RpcException early = failure(call("later", ""));
-    assertThat(early.reason()).isEqualTo(Reason.UNREACHABLE);
-    assertThat(early).hasMessageContaining("starting").hasMessageNotContaining("unknown method");
-
-    methods.setStarting(false);
-    assertThat(failure(call("later", ""))).hasMessageContaining("unknown method later");
-  }
-
-  @Test
   void failsAsUnreachableIfTheConnectionIsRefused() {
     InetSocketAddress unusedPort = local(FreePort.next());
     RpcException failure = failure(client.call(unusedPort, "echo", Bytes.EMPTY, LONG));

@@ -86,7 +86,6 @@ public final class EmbeddedAgent implements AutoCloseable {
       agent.onReload(http::prepare);
       stopActions.push(DnsServer.start(agent, clock, random)::close);
       agent.awaitStart();
-      agent.rpc().setStarting(false);
     } catch (IOException | RuntimeException | Error e) {
       close();
       throw e;

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents are upgraded from release 1.0.0 to the current build, one after the other, while clients
-/// write and read.
+/// Agents are upgraded to the current build from one with a lower version of the state, one after
+/// the other, while clients write and read.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
 class RollingUpgradeTest {
@@ -35,7 +35,6 @@ class RollingUpgradeTest {
       """;
 
   private final TestScale scale = TestScale.ofThisRun();
-  private final Distribution first = Distribution.firstRelease();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -43,17 +42,18 @@ class RollingUpgradeTest {
   /// Access control and TLS are on, because they add calls between the agents.
   @Test
   void losesNoWriteInAnUpgradeAndADowngrade() {
+    Distribution older = Distribution.previous(folder);
     try (Cluster cluster =
-        Cluster.start(folder, 3, settings -> settings.running(first).secured(true))) {
+        Cluster.start(folder, 3, settings -> settings.running(older).secured(true))) {
       // An agent that left would be removed from the catalog, with the sessions of its clients.
       Node client =
           cluster.startClientAgent(
-              settings -> settings.running(first).with("leave_on_terminate", "false"));
+              settings -> settings.running(older).with("leave_on_terminate", "false"));
       client.awaitRegistered();
       List<Node> agents = Stream.concat(cluster.nodes().stream(), Stream.of(client)).toList();
       try (Load load = Load.startOn(agents, CLIENTS, scale.seed())) {
         // In the same order, so that the client agent meets servers of the other release both ways.
-        for (Distribution release : List.of(Distribution.current(), first)) {
+        for (Distribution release : List.of(Distribution.current(), older)) {
           for (Node agent : agents) {
             replace(agent, release, agents, load);
           }
@@ -68,9 +68,10 @@ class RollingUpgradeTest {
   @Test
   void losesNoWriteAndRefusesNewFeaturesUntilAllServersSupportThem() {
 
+    Distribution older = Distribution.withFirstStateVersion(folder);
     Distribution next = Distribution.current();
     try (Cluster cluster =
-            Cluster.start(folder, 3, settings -> settings.running(first).secured(false));
+            Cluster.start(folder, 3, settings -> settings.running(older).secured(false));
         Load load = Load.startOn(cluster.nodes(), CLIENTS, scale.seed())) {
       List<Node> servers = cluster.nodes();
       for (Node server : servers) {
@@ -80,7 +81,7 @@ class RollingUpgradeTest {
 
       // A downgrade is possible until a new feature was used.
       Node returning = servers.getFirst();
-      replace(returning, first, servers, load);
+      replace(returning, older, servers, load);
       assertThat(useNewFeature(servers.getLast())).isNotEqualTo(200);
       replace(returning, next, servers, load);
 
@@ -93,7 +94,7 @@ class RollingUpgradeTest {
       Replicas.assertAgree(servers);
 
       returning.terminate();
-      returning.change(returning.settings().running(first));
+      returning.change(returning.settings().running(older));
       returning.launch();
       assertThat(returning.servesOrEnds()).as("the old release serves").isFalse();
       assertThat(returning.log()).contains("later release");

@@ -180,9 +180,9 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
 
   /// Ignores the checksums of another cluster, whose indexes stand for other commands.
   private ChecksumReport comparable(ChecksumSample sample) {
-    boolean foreign = !sample.cluster().isEmpty() && !sample.cluster().equals(file.cluster());
+
     return new ChecksumReport(
-        foreign ? List.of() : sample.checksums(),
+        sample.cluster().equals(file.cluster()) ? sample.checksums() : List.of(),
         sample.release().equals(Release.current().description()));
   }
 

@@ -120,7 +120,7 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
             .toArray(CompletableFuture[]::new));
   }
 
-  /// Completes in any case, because a server may be down or not know the method.
+  /// Completes in any case, because a server may be down or still starting.
   private CompletableFuture<Void> compare(InetSocketAddress server, ClusterIdentity own) {
     return CompletableFuture.completedFuture(server)
         .thenCompose(address -> client.exchange(address, own))
@@ -216,8 +216,8 @@ public final class RecoveryDetector implements RaftPeerFilter, AutoCloseable {
     return known.bytes();
   }
 
-  /// A server without an identity is being added to a cluster. A server that sends none may run an
-  /// earlier release, unless this cluster was recovered.
+  /// A server without an identity is being added to a cluster. One that sends none is accepted for
+  /// that reason, unless this cluster was recovered.
   @Override
   public boolean accepts(Bytes other) {
     if (stage == Stage.SUPERSEDED) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.release.Release;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.event.UserEvent;
@@ -62,6 +63,9 @@ final class MemberEventPublisher {
     if (event instanceof PoolEvent.Joined(var member)
         && MemberTags.isForeignServer(member.tags())) {
       log.foreignServer(Pool.toMember(member), inWan);
+    }
+    if (event instanceof PoolEvent.Joined(var member) && MemberTags.runsRelease1(member.tags())) {
+      log.agentOfRelease1(Pool.toMember(member));
     }
     if (!inWan) {
       if (event instanceof PoolEvent.UnknownLeft(var name)) {
@@ -125,6 +129,14 @@ final class MemberEventPublisher {
           .log(
               "ignoring a server of HashiCorp Consul, which uses another protocol; check the"
                   + " addresses to join, unless you migrate from it");
+    }
+
+    void agentOfRelease1(org.consulkv.node.cluster.Member member) {
+      agent
+          .atWarn()
+          .addKeyValue("node", member.name())
+          .addKeyValue("address", member.address())
+          .log(Release.REFUSAL_OF_RELEASE_1);
     }
 
     void log(MemberEvent event, boolean inWan) {

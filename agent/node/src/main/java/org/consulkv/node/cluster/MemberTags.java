@@ -36,6 +36,9 @@ public final class MemberTags {
   /// The release and the commit of this program. The tag `build` has the version for clients.
   private static final String RELEASE = "ckv";
 
+  /// The version of the protocol on the server port. The releases 1.x lack this tag.
+  private static final String PROTOCOL = "ckv_vsn";
+
   private MemberTags() {}
 
   /// The tags of this agent.
@@ -44,6 +47,7 @@ public final class MemberTags {
     tags.put("acls", config.acl().enabled() ? "1" : "0");
     tags.put("build", Version.NUMBER + ":");
     tags.put(RELEASE, Release.current().number() + " " + Release.current().commit());
+    tags.put(PROTOCOL, "2");
     tags.put("dc", config.node().datacenter());
     tags.put("id", nodeId);
     tags.put("role", config.role().server() ? SERVER : CLIENT);
@@ -120,6 +124,7 @@ public final class MemberTags {
     SortedMap<String, String> shown = new TreeMap<>(tags);
     shown.remove(OWN_PROTOCOL);
     shown.remove(RELEASE);
+    shown.remove(PROTOCOL);
     shown.remove(TAKEOVER);
     return shown;
   }
@@ -127,6 +132,11 @@ public final class MemberTags {
   /// The build that a member runs; unknown for an agent of HashiCorp Consul.
   static Release release(Map<String, String> tags) {
     return Release.parse(tags.getOrDefault(RELEASE, ""));
+  }
+
+  /// Whether the member runs a release 1.x of this program, whose calls this release refuses.
+  static boolean runsRelease1(Map<String, String> tags) {
+    return tags.containsKey(RELEASE) && !tags.containsKey(PROTOCOL);
   }
 
   /// Whether the member is a server of HashiCorp Consul.

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param address its IP address
 /// @param ofConsul whether gossip describes it as an agent of HashiCorp Consul
-/// @param statement the payload of its ack; empty for Consul and release 1.0.0, which state
-///   nothing; null if it has accepted the connection without answering
+/// @param statement the payload of its ack; empty for Consul, which states nothing; null if it has
+///   accepted the connection without answering
 public record RunningMember(String address, boolean ofConsul, @Nullable Bytes statement) {
   /// The statement of an agent that requests no certificate.
   static final Bytes NO_KEY = Bytes.owning(new byte[1]);
@@ -20,11 +20,9 @@ public record RunningMember(String address, boolean ofConsul, @Nullable Bytes st
     return Bytes.owning(Sha256.of(publicKey.toArray()));
   }
 
-  /// Whether it may have sent a request for this key in our protocol. An agent of 1.0.0 cannot say,
-  /// and must be able to restart.
+  /// Whether it may have sent a request for this key in our protocol.
   public boolean mayHaveRequested(Bytes publicKey) {
-    return statement != null
-        && (statement.equals(statementOf(publicKey)) || (!ofConsul && statement.isEmpty()));
+    return statementOf(publicKey).equals(statement);
   }
 
   /// Whether it may have sent a request in Consul's protocol.

@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
 /// Thousands of client agents must not all call a server that starts. So they trust gossip about a
 /// new server, and about one that is alive at its known address.
 ///
+/// A server of a release 1.x never passes the verification, and gossip about it is not trusted. It
+/// is not expelled from the pool: as an unverified claim, it keeps new servers from bootstrapping
+/// an empty cluster beside the existing one.
+///
 /// Threading: guarded by its own lock, which is not held during calls or while listeners run.
 /// Readers of the verified servers take no lock.
 public final class VerifiedServers implements ServerDirectory, AddressBook, AutoCloseable {
@@ -183,7 +187,8 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   /// Accepts a claim that cannot redirect the calls to a known server.
   private void believe(ServerInfo claim) {
     ServerInfo known = verified.get(claim.id());
-    if (known == null || (claim.alive() && known.address().equals(claim.address()))) {
+    if (!MemberTags.runsRelease1(claim.tags())
+        && (known == null || (claim.alive() && known.address().equals(claim.address())))) {
       publish(claim.id(), claim);
     }
   }
@@ -346,7 +351,11 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
   /// Servers of other datacenters are verified in each call.
   @Override
   public List<ServerInfo> servers(String datacenter) {
-    return datacenter.equals(self.datacenter()) ? servers() : gossip.servers(datacenter);
+    return datacenter.equals(self.datacenter())
+        ? servers()
+        : gossip.servers(datacenter).stream()
+            .filter(server -> !MemberTags.runsRelease1(server.tags()))
+            .toList();
   }
 
   /// The servers and, without a vote, the living members that claim to be one but have not answered

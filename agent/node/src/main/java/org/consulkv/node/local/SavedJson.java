@@ -69,7 +69,7 @@ final class SavedJson {
 
   private SavedJson() {}
 
-  /// Adds a last field with the checksum of the bytes before it. Release 1.0.0 ignores the field.
+  /// Adds a last field with the checksum of the bytes before it. Files of release 1.0 lack it.
   static byte[] withChecksum(byte[] object) {
     int length = object.length - 1;
     return ByteBuffer.allocate(length + TRAILER_BYTES)

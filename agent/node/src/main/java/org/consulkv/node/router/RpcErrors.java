@@ -53,21 +53,11 @@ public final class RpcErrors {
         || String.valueOf(cause.getMessage()).contains(Denial.PHRASE);
   }
 
-  /// Whether a call has failed because the server runs a release without its method. The format of
-  /// calls has only the text for this reason.
-  public static boolean isUnknownMethod(Throwable failure) {
-    Throwable cause = AsyncErrors.cause(failure);
-    return (cause instanceof ApiException ? cause.getCause() : cause) instanceof RpcException call
-        && call.reason() == Reason.UNREACHABLE
-        && String.valueOf(call.getMessage()).contains("unknown method ");
-  }
-
   /// Whether a call of a [Router] has failed because no server could answer, and not because one
   /// has refused it.
   public static boolean isOutage(Throwable failure) {
     return AsyncErrors.cause(failure) instanceof ApiException error
         && error.kind() != ErrorKind.TOO_MANY_REQUESTS
-        && !isUnknownMethod(error)
         && !(error.getCause() instanceof RpcException rpc && rpc.reason() == Reason.REFUSED);
   }
 

@@ -13,7 +13,6 @@ import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
-import org.jspecify.annotations.Nullable;
 
 /// A call to any server of a datacenter. If a server does not answer, the next one is tried at
 /// once. After all have failed, the call waits before it is retried.
@@ -28,9 +27,6 @@ final class ServerCall extends RetryingCall<Bytes> {
   private final String noServersMessage;
   private final boolean remote;
   private final Set<String> tried = new HashSet<>();
-
-  /// The answer of a tried server that does not know the method. The caller may have a fallback.
-  private @Nullable RpcException unknownMethod;
 
   /// Whether one of the `tried` servers has answered.
   private boolean hasReached;
@@ -69,9 +65,8 @@ final class ServerCall extends RetryingCall<Bytes> {
       router.reportReach(false);
     }
     hasReached = false;
-    RpcException cause = unknownMethod;
-    unknownMethod = null;
-    retryOrFail(lacksLeader ? LogErrors.NO_LEADER : noServersMessage, ErrorKind.REFUSED, cause);
+
+    retryOrFail(lacksLeader ? LogErrors.NO_LEADER : noServersMessage, ErrorKind.REFUSED, null);
   }
 
   private void send(CompletableFuture<Bytes> call, Choice choice) {
@@ -104,10 +99,8 @@ final class ServerCall extends RetryingCall<Bytes> {
   @Override
   void attemptFailed(RpcException failure) {
     lacksLeader |= failure.reason() == RpcException.Reason.NO_LEADER;
-    if (RpcErrors.isUnknownMethod(failure)) {
-      unknownMethod = failure;
-    }
-    if (!remote && (failure.reason() == RpcException.Reason.NO_LEADER || unknownMethod != null)) {
+
+    if (!remote && failure.reason() == RpcException.Reason.NO_LEADER) {
       hasReached = true;
       router.reportReach(true);
     }

@@ -47,10 +47,7 @@ public record RemovalClient(
     var query = new HeldQuery(services, token.get(), false);
     return server.isPresent()
         ? onLeader(server.get(), router, query, Envelope.ofSystem(), Envelope.ofSystem())
-        : router
-            .toServer(call(router, query))
-            .thenApply(RemovalClient::decode)
-            .exceptionallyCompose(RemovalClient::noneOnOlderRelease);
+        : router.toServer(call(router, query)).thenApply(RemovalClient::decode);
   }
 
   /// Registers the handler for the calls of other agents.
@@ -74,21 +71,20 @@ public record RemovalClient(
     var operation = new HeldServices(query.services());
     Envelope anonymous = CallWorkers.envelope("");
     return CallForward.onLeader(
-            server.gateway(),
-            arrival,
-            router,
-            query.onlyLeader() ? null : () -> call(router, forwarded),
-            answer -> CompletableFuture.completedFuture(answer).thenApply(RemovalClient::decode),
-            () ->
-                server
-                    .gateway()
-                    .execute(caller, operation)
-                    // An unknown token counts as none.
-                    .exceptionallyCompose(failure ->
-                        PermissionDeniedException.isDenial(AsyncErrors.cause(failure))
-                            ? server.gateway().execute(anonymous, operation)
-                            : CompletableFuture.failedFuture(failure)))
-        .exceptionallyCompose(RemovalClient::noneOnOlderRelease);
+        server.gateway(),
+        arrival,
+        router,
+        query.onlyLeader() ? null : () -> call(router, forwarded),
+        answer -> CompletableFuture.completedFuture(answer).thenApply(RemovalClient::decode),
+        () ->
+            server
+                .gateway()
+                .execute(caller, operation)
+                // An unknown token counts as none.
+                .exceptionallyCompose(failure ->
+                    PermissionDeniedException.isDenial(AsyncErrors.cause(failure))
+                        ? server.gateway().execute(anonymous, operation)
+                        : CompletableFuture.failedFuture(failure)));
   }
 
   private static RoutedCall call(Router router, HeldQuery query) {
@@ -99,12 +95,5 @@ public record RemovalClient(
   private static Held decode(Bytes response) {
     HeldResult result = HELD.decodeResponse(response);
     return new Held(result.services(), Duration.ofMillis(result.maxHoldMillis()));
-  }
-
-  /// Release 1.0.0 has no brake.
-  private static CompletableFuture<Held> noneOnOlderRelease(Throwable failure) {
-    return RpcErrors.isUnknownMethod(failure)
-        ? CompletableFuture.completedFuture(Held.NONE)
-        : CompletableFuture.failedFuture(failure);
   }
 }

@@ -189,7 +189,7 @@ class RecoveryDetectorTest {
   }
 
   @Test
-  void acceptsServersOfAReleaseWithoutIdentitiesUnlessTheClusterWasRecovered() {
+  void acceptsServersWithoutAnIdentityUnlessTheClusterWasRecovered() {
     assertThat(s1.detector.accepts(Bytes.EMPTY)).isTrue();
     assertThat(s3.detector.accepts(Bytes.EMPTY)).isFalse();
   }

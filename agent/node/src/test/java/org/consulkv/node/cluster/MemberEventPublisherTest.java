@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.util.Map;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.node.cluster.MemberEventPublisher.MemberEventLog;
@@ -46,6 +47,24 @@ class MemberEventPublisherTest {
         .satisfies(line -> {
           assertThat(line.getMessage()).isEqualTo("New leader elected");
           assertThat(line.getKeyValuePairs()).hasToString("[payload=\"server-2\"]");
+        });
+  }
+
+  @Test
+  void namesTheProcedureOnlyForAnAgentOfRelease1() {
+    Map.of(
+            "old", Map.of("role", "node", "ckv", "1.1.0 b1eab545"),
+            "new", Map.of("role", "node", "ckv", "2.0.0 905ebbd1", "ckv_vsn", "2"),
+            "of-consul", Map.of("role", "node"))
+        .forEach((name, tags) ->
+            publisher.onPoolEvent(PoolMember.joined(name, "10.0.0.2", tags), false));
+
+    assertThat(logged.list)
+        .filteredOn(line -> line.getLevel().equals(Level.WARN))
+        .singleElement()
+        .satisfies(line -> {
+          assertThat(line.getMessage()).contains("stop all agents", "on the same data");
+          assertThat(line.getKeyValuePairs().getFirst()).hasToString("node=\"old\"");
         });
   }
 

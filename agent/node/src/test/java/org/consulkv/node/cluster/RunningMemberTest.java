@@ -24,9 +24,10 @@ class RunningMemberTest {
   }
 
   @Test
-  void anAgentOfTheFirstReleaseUsesOnlyOurProtocol() {
+  void anAgentOfOursWithoutAStatementConfirmsNothing() {
     var member = new RunningMember(IP, false, Bytes.EMPTY);
-    assertThat(member.mayHaveRequested(KEY)).isTrue();
+
+    assertThat(member.mayHaveRequested(KEY)).isFalse();
     assertThat(member.mayHaveCalledFrom(IP, true)).isFalse();
   }
 

@@ -16,6 +16,8 @@ import org.consulkv.gossip.serf.PoolEvent;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VerifiedServersTest {
   private static final Member SERVER = member("s2", "10.0.0.2", "id2");
@@ -164,6 +166,33 @@ class VerifiedServersTest {
     announce(SERVER);
     assertThat(servers.servers()).containsExactly(info(SERVER));
     assertThat(calls).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void usesNoServerOfRelease1ButLetsItDelayABootstrap(boolean isServer) {
+    servers.close();
+    servers = start(isServer);
+
+    announce(PoolMember.of("s2", "10.0.0.2", ofRelease1("dc1"), MemberStatus.ALIVE));
+    gossip.onPoolEvent(PoolMember.joined("s3.dc2", "10.0.0.3", ofRelease1("dc2")), true);
+    time.advance(ofMinutes(1));
+
+    assertThat(servers.servers()).isEmpty();
+    assertThat(servers.servers("dc2")).isEmpty();
+    assertThat(servers.withUnverified()).extracting(ServerInfo::name).containsExactly("s2");
+
+    known(SERVER);
+    gossip.onPoolEvent(
+        PoolMember.joined("s3.dc2", "10.0.0.3", PoolMember.server("dc2", "id2")), true);
+    assertThat(servers.servers()).containsExactly(info(SERVER));
+    assertThat(servers.servers("dc2")).hasSize(1);
+  }
+
+  private static Map<String, String> ofRelease1(String datacenter) {
+    Map<String, String> tags = PoolMember.server(datacenter, "id2");
+    tags.put("ckv", "1.1.0 b1eab545");
+    return tags;
   }
 
   private VerifiedServers start(boolean server) {

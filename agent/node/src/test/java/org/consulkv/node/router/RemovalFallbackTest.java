@@ -10,7 +10,6 @@ import org.consulkv.node.sync.RemoteCatalogClient;
 import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.discovery.removal.RemovalOperations.Held;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -34,16 +33,9 @@ class RemovalFallbackTest {
     return answer;
   }
 
-  @Test
-  void serversOfAnEarlierReleaseHoldNothing() {
-    var unknown = new RpcException(RpcException.Reason.UNREACHABLE, "unknown method catalog.held");
-    cluster.answers.put("s1", () -> CompletableFuture.failedFuture(unknown));
-    assertThat(held()).isCompletedWithValue(Held.NONE);
-  }
-
   @ParameterizedTest
   @EnumSource(RpcException.Reason.class)
-  void noOtherFailurePermitsADeregistration(RpcException.Reason reason) {
+  void noFailurePermitsADeregistration(RpcException.Reason reason) {
     cluster.fails("s1", reason);
     assertThat(held()).isCompletedExceptionally();
   }

@@ -129,7 +129,7 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
   /// A server.
   final class Member {
     boolean isReachable = true;
-    boolean knowsViews = true;
+
     private final String name;
     private final Set<CompletableFuture<Bytes>> open = new LinkedHashSet<>();
     private Store store = new Store();
@@ -227,11 +227,10 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
     }
 
     private void send(String method, Bytes request, CompletableFuture<Bytes> call) {
-      if (!isReachable || !knowsViews) {
-        String reason = isReachable ? "unknown method " + method : "timed out";
+      if (!isReachable) {
         time.after(
-            isReachable ? Duration.ZERO : Duration.ofSeconds(1),
-            () -> call.completeExceptionally(new RpcException(Reason.UNREACHABLE, reason)));
+            Duration.ofSeconds(1),
+            () -> call.completeExceptionally(new RpcException(Reason.UNREACHABLE, "timed out")));
         return;
       }
       open.add(call);

@@ -392,16 +392,6 @@ class ViewsTest {
   }
 
   @Test
-  void forwardsWithoutAskingAgainIfTheServersHaveNoViews() {
-    servers.members.forEach(member -> member.knowsViews = false);
-    assertThat(ask(Level.CACHED).exceptionNow()).isInstanceOf(NoViewException.class);
-    long calls = servers.calls;
-
-    assertThat(ask(Level.CACHED).exceptionNow()).isInstanceOf(NoViewException.class);
-    assertThat(servers.calls).isEqualTo(calls);
-  }
-
-  @Test
   void keepsWithinItsMemoryAndProtectsServicesFromNamesThatDoNotExist() {
     long limit = 1 << 20;
     views = agent(limit, new LastKnownPolicy(HOUR, HOUR));

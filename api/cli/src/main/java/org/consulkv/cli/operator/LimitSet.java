@@ -36,7 +36,7 @@ public final class LimitSet extends ClientCommand {
         datacenter answers further requests of the token with status 429. Sessions,
         keys and checks stay alive, but their changes may be delayed. The commands for
         limits always pass. The limit lasts until you delete it or the token. You need
-        operator:write. The first limit ends the way back to release 1.0.0.
+        operator:write.
         """,
         "consul operator limit set -rate=50 6a1253d2-1785-24fd-91c2-f8e78c745511");
   }

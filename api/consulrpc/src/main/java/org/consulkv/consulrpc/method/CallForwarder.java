@@ -8,7 +8,6 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.ErrorTexts;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.takeover.ConsulCalls;
 import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.node.takeover.ConsulCalls.ConsulReply;
@@ -19,7 +18,6 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Forward;
-import org.consulkv.server.engine.log.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the original bytes of a call to the server that the gateway has chosen, and relays its
@@ -29,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class CallForwarder implements Forward {
   /// To another datacenter and its leader, to the primary datacenter and its leader, and one more.
   private static final int MAX_HOPS = 5;
-
-  private static final String RELEASE =
-      "the calls of Consul's agents need consul-kv 1.1 or later there";
 
   private final Call call;
   private final Router router;
@@ -92,29 +87,6 @@ final class CallForwarder implements Forward {
         new ApiException(kind, reply.error()));
   }
 
-  /// Explains a failure of the router. To a server that lacks the method, the call looks like one
-  /// to a server that is still starting, so the router has tried until its timeout.
-  static Throwable explained(Throwable failure, String datacenter, Methods methods) {
-    if (!(AsyncErrors.cause(failure) instanceof ApiException error)) {
-      return failure;
-    }
-    if (!datacenter.equals(methods.datacenter)) {
-      return error.kind() == ErrorKind.REFUSED
-              && (error.getCause() == null || RpcErrors.isUnknownMethod(error))
-          ? ApiException.refused(
-              "No path to datacenter: no server of " + datacenter + " answers; " + RELEASE)
-          : error;
-    }
-    ReplicaStatus.Contact leader = methods.server.replica().contact();
-    boolean isAlive = leader.knownLeader() && leader.last().toSeconds() < 1;
-    return error.kind() == ErrorKind.NO_LEADER
-            && isAlive
-            && error.getCause() instanceof RpcException last
-            && last.reason() == Reason.UNREACHABLE
-        ? ApiException.refused("the leader does not answer (" + last.getMessage() + "); " + RELEASE)
-        : error;
-  }
-
   @Override
   public boolean knows(String datacenter) {
     return router.knows(datacenter);
@@ -132,7 +104,7 @@ final class CallForwarder implements Forward {
             () -> router.toDatacenter(datacenter, routed(datacenter, false, sinceNanos))),
         (answer, failure) -> {
           if (answer == null) {
-            call.fail(explained(failure, datacenter, call.methods));
+            call.fail(failure);
           } else {
             call.succeed(body(ConsulCalls.CALL.decodeResponse(answer)));
           }
@@ -178,7 +150,7 @@ final class CallForwarder implements Forward {
           } else if (answer != null || (!waits && LogErrors.isNoLeader(failure))) {
             call.loop.execute(here);
           } else {
-            call.fail(explained(failure, local, call.methods));
+            call.fail(failure);
           }
         });
   }

@@ -238,7 +238,7 @@ final class SnapshotMethod implements Snapshots {
         }
         in.transferTo(to.begin(body));
       } catch (ApiException failure) {
-        throw ErrorTexts.toRpc(CallForwarder.explained(failure, datacenter, methods));
+        throw ErrorTexts.toRpc(failure);
       } finally {
         relays.release(caller, 1);
       }

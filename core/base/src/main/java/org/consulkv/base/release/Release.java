@@ -14,6 +14,11 @@ import java.nio.charset.StandardCharsets;
 public record Release(String number, String commit, String date) {
   public static final String PRODUCT = "consul-kv";
 
+  /// The log message for a peer that speaks the protocol of the releases 1.x.
+  public static final String REFUSAL_OF_RELEASE_1 =
+      "refusing an agent of consul-kv 1.x, which uses another protocol; stop all agents, and start"
+          + " the new release on the same data";
+
   private static final String UNKNOWN = "unknown";
   private static final String UNKNOWN_DATE = "1970-01-01T00:00:00Z";
 

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
@@ -27,7 +26,7 @@ public final class RpcMethods {
   private final Decorator decorator;
   private final CallAudit audit;
   private final AtomicReference<@Nullable Protocol> otherProtocol;
-  private final AtomicBoolean starting;
+
   private final RequestGate gate;
   private final boolean gated;
   private final Admission admission;
@@ -79,7 +78,7 @@ public final class RpcMethods {
     this.decorator = decorator;
     audit = new CallAudit();
     otherProtocol = new AtomicReference<>();
-    starting = new AtomicBoolean();
+
     gate = RequestGate.opened();
     gated = false;
     admission = Admission.SERVERS;
@@ -92,7 +91,7 @@ public final class RpcMethods {
     decorator = all.decorator;
     audit = all.audit;
     otherProtocol = all.otherProtocol;
-    starting = all.starting;
+
     this.gate = gate;
     this.gated = gated;
     this.admission = admission;
@@ -194,19 +193,12 @@ public final class RpcMethods {
     return answer;
   }
 
-  /// Sets whether methods are still being added.
-  public void setStarting(boolean isStarting) {
-    starting.set(isStarting);
-  }
-
-  /// The error for a method that does not exist. Callers take "unknown method" for a sign of an
-  /// earlier release, so a server that is still adding its methods must not report that.
+  /// The error for a method that does not exist, or not yet: a server adds its methods while it
+  /// starts. Nothing was executed, so the caller may try another server.
   ///
   /// @param detail is appended to "unknown method NAME"
-  public RpcException missing(String method, String detail) {
-    return new RpcException(
-        RpcException.Reason.UNREACHABLE,
-        starting.get() ? "this server is starting" : "unknown method " + method + detail);
+  public static RpcException missing(String method, String detail) {
+    return new RpcException(RpcException.Reason.UNREACHABLE, "unknown method " + method + detail);
   }
 
   /// The names of all methods, sorted.

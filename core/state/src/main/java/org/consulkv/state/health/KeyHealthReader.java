@@ -89,8 +89,8 @@ public final class KeyHealthReader {
     return health(bound, false);
   }
 
-  /// The health by which commands are applied. While servers of release 1.0.0 may apply them too, a
-  /// TTL check inherits the checks of its node as it does there.
+  /// The health by which commands are applied. In the first version of the state, a TTL check
+  /// inherits the checks of its node, so that the logs of release 1.0 replay to the same rows.
   KeyHealth healthForApply(BoundKey bound) {
     return health(bound, view.version() < StateVersion.KEY_PROBES);
   }

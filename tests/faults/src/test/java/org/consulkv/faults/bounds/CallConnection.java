@@ -49,7 +49,7 @@ final class CallConnection implements AutoCloseable {
     Socket socket = encrypted ? TLS.createSocket(plain, "server", port, true) : plain;
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), CHUNK));
     in = new DataInputStream(socket.getInputStream());
-    out.writeBytes(method.equals(STREAM) ? "CKR1S" : "CKR1C");
+    out.writeBytes(method.equals(STREAM) ? "CKR2S" : "CKR2C");
     out.flush();
   }
 

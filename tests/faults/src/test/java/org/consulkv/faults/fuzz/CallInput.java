@@ -29,7 +29,7 @@ record CallInput(Bytes bytes, int calls) {
   private static final int END = 7;
   private static final int STOPPING = 8;
 
-  private static final String PREFACE = "CKR1C";
+  private static final String PREFACE = "CKR2C";
   private static final int HEAD_BYTES = 9;
 
   /// Methods that respond soon. Those that remove the server from the cluster get no valid id.
@@ -155,7 +155,7 @@ record CallInput(Bytes bytes, int calls) {
   private static Bytes stream(Gen gen, Corpus corpus, List<String> ids) {
     String method = gen.oneOf("api.stream", "api.stream", "none", "");
     MessageBuilder out =
-        new MessageBuilder().add("CKR1S").number(1 + method.length(), 4).number(REQUEST, 1);
+        new MessageBuilder().add("CKR2S").number(1 + method.length(), 4).number(REQUEST, 1);
     out.add(method);
     Bytes request = api(gen, corpus, ids);
     Bytes framed = new MessageBuilder().number(request.length(), 4).add(request).toBytes();

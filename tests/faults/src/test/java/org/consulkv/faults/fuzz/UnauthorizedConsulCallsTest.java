@@ -103,7 +103,7 @@ class UnauthorizedConsulCallsTest {
 
   @Test
   void offersNeitherRaftNorOurOwnCallsInsideTls() throws IOException {
-    for (String start : List.of("\1", "\2", "\3", "\6", "\7", "\t", "CKR1C", "CKR1S")) {
+    for (String start : List.of("\1", "\2", "\3", "\6", "\7", "\t", "CKR2C", "CKR2S")) {
       assertThat(answer(ConsulConnection.encrypted(port, TLS, true), latin(start))).isEmpty();
     }
     try (var agent = ConsulConnection.ofAgent(port, CALLS)) {

@@ -1,9 +1,17 @@
 package org.consulkv.faults.node;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.consulkv.testkit.machine.RealConsul;
 
 /// An unpacked distribution.
@@ -32,17 +40,44 @@ public record Distribution(Path executable, Map<String, String> environment, boo
     return new Distribution(folder.resolve("bin/consul"), Map.of(), false);
   }
 
-  /// Release 1.0.0, which the first call on a machine builds from its commit. Sources without that
-  /// commit in their history are themselves that release, unless their version is later.
-  public static Distribution firstRelease() {
-    String folder =
-        Shell.run(List.of("../releases/build-first")).lines().reduce("", (_, last) -> last);
-    if (folder.isEmpty()) {
-      System.out.println("the history has no commit that sets 1.0.0: the sources are that release");
-      return current();
+  /// The release from which the current build is upgraded: the directory in the system property
+  /// `consul.previous.dist`, or else [#withFirstStateVersion].
+  public static Distribution previous(Path scratch) {
+    String folder = System.getProperty("consul.previous.dist");
+    return folder == null ? withFirstStateVersion(scratch) : in(Path.of(folder).toAbsolutePath());
+  }
+
+  /// The current build, except that `StateVersion.latest` returns 1. So it behaves as a release
+  /// that predates the later versions of the state: it refuses their commands, logs and snapshots.
+  ///
+  /// @param scratch receives the changed class, which precedes the jars on the class path
+  public static Distribution withFirstStateVersion(Path scratch) {
+    Path executable = current().program();
+    Path jar = executable.getParent().resolveSibling("lib/consul.jar");
+    Path classes = scratch.resolve("first-state-version");
+    String name = "org/consulkv/state/StateVersion.class";
+    ClassTransform returnsOne =
+        ClassTransform.transformingMethodBodies(
+            method -> method.methodName().equalsString("latest"),
+            (code, element) -> {
+              if (element instanceof ReturnInstruction) {
+                code.pop().iconst_1();
+              }
+              code.with(element);
+            });
+    try (var jars = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null);
+        InputStream original = Objects.requireNonNull(jars.getResourceAsStream(name), name)) {
+      ClassFile format = ClassFile.of();
+      Files.createDirectories(classes.resolve(name).getParent());
+      Files.write(
+          classes.resolve(name),
+          format.transformClass(format.parse(original.readAllBytes()), returnsOne));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    System.out.println("release 1.0.0 is " + folder);
-    return in(Path.of(folder));
+    // The start-up caches contain the original class.
+    return new Distribution(
+        executable, Map.of("CONSUL_LIB", classes + ":" + jar, "CONSUL_AOT", "-Xshare:auto"), false);
   }
 
   /// The program `consul`.

@@ -17,7 +17,7 @@ import org.consulkv.state.configentry.ConfigValue.Numeric;
 import org.consulkv.state.configentry.ConfigValue.Text;
 
 /// Converts stored entries to the form that Consul's client for Go decodes. The stored form, which
-/// all releases 1.x share, has every duration as text.
+/// all releases share, has every duration as text.
 public final class ConfigAnswers {
   private ConfigAnswers() {}
 
