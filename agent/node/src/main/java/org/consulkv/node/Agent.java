@@ -18,6 +18,7 @@ import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.outage.LastKnown;
+import org.consulkv.node.router.Cluster;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
@@ -48,6 +49,9 @@ public interface Agent extends AutoCloseable {
 
   /// Sends requests to other agents.
   Router router();
+
+  /// Runs the operations that this agent starts by itself, here or on a server.
+  Cluster cluster();
 
   /// Keeps answers for the time in which no server answers; empty for a server, and without
   /// `last_known.enabled`.

@@ -40,6 +40,7 @@ import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.query.RemoteQueryClient;
 import org.consulkv.node.query.RemoteQueryHandler;
 import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.router.Cluster;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.node.router.Router.RouterConfig;
@@ -80,6 +81,7 @@ import org.jspecify.annotations.Nullable;
 /// @param serverNode null for a client agent
 /// @param claims empty for a client agent
 /// @param rpcMethods the methods for calls from other agents, which only call servers
+/// @param operations runs the operations that this agent starts by itself
 /// @param catalog accesses the catalog, locally or through a server
 /// @param aliases watches the checks of other nodes
 /// @param keyChecks gets the own checks of keys that this agent runs, and stores their results
@@ -92,6 +94,7 @@ record ClusterNode(
     VerifiedServers servers,
     RpcMethods rpcMethods,
     Router router,
+    Cluster operations,
     CatalogClient catalog,
     CatalogCheckSource aliases,
     KeyCheckClient.OfNode keyChecks,
@@ -179,6 +182,7 @@ record ClusterNode(
         node.servers(),
         node.rpcMethods(),
         router,
+        new Cluster(router, Optional.of(server), node.rpcMethods(), CallWorkers::of),
         catalog,
         CatalogCheckSource.of(
             server,
@@ -222,6 +226,7 @@ record ClusterNode(
         servers,
         new RpcMethods(),
         router,
+        new Cluster(router, Optional.empty(), new RpcMethods(), CallWorkers::of),
         new RemoteCatalogClient(router, tokens::agent, keyChecks.writer()),
         new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
         keyChecks,

@@ -41,6 +41,7 @@ import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.ProcessGauges;
 import org.consulkv.node.outage.LastKnown;
+import org.consulkv.node.router.Cluster;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
@@ -302,6 +303,11 @@ public final class RunningAgent implements Agent {
   @Override
   public Router router() {
     return node.router();
+  }
+
+  @Override
+  public Cluster cluster() {
+    return node.operations();
   }
 
   @Override

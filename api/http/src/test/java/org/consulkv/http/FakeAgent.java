@@ -45,6 +45,8 @@ import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.node.metrics.MetricsHistory;
 import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.router.CallWorkers;
+import org.consulkv.node.router.Cluster;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.ports.SystemClock;
@@ -65,6 +67,7 @@ final class FakeAgent implements Agent {
   private final LocalState local;
   private final Router router;
   private final RpcMethods rpc = new RpcMethods();
+  private final Cluster cluster;
   private final Registrations registrations;
   private final ServiceIdentities identities;
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
@@ -83,6 +86,7 @@ final class FakeAgent implements Agent {
     this.config = config;
     this.server = server;
     this.router = router;
+    cluster = new Cluster(router, server, rpc, CallWorkers::of);
     tokens = new AgentTokens(acl(config.acl(), server), Optional.empty());
     var clock = new SystemClock();
     var randomSource = new SystemRandomSource();
@@ -145,6 +149,11 @@ final class FakeAgent implements Agent {
   @Override
   public Router router() {
     return router;
+  }
+
+  @Override
+  public Cluster cluster() {
+    return cluster;
   }
 
   @Override

@@ -2,13 +2,24 @@ package org.consulkv.ports;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Errors of futures.
 public final class AsyncErrors {
   private AsyncErrors() {}
+
+  /// Returns `derived`, whose end or cancellation also cancels the future that it depends on.
+  public static <T extends @Nullable Object> CompletableFuture<T> cancelling(
+      Future<?> source, CompletableFuture<T> derived) {
+    if (!derived.isDone()) {
+      var _ = derived.whenComplete((_, _) -> source.cancel(false));
+    }
+    return derived;
+  }
 
   /// Returns the error that a future failed with, without the [CompletionException] that dependent
   /// futures wrap around it.

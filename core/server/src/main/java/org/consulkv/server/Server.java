@@ -49,10 +49,13 @@ import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.log.StateUpgrade;
+import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckMaintenance;
 import org.consulkv.server.keyvalue.keycheck.ServerProbes;
@@ -71,7 +74,9 @@ import org.consulkv.server.security.acl.TokenWrites.BootstrapReservation;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
 import org.consulkv.server.security.login.AuthMethods;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
+import org.jspecify.annotations.Nullable;
 
 /// A server: its state, its replicated log, and everything that reads and writes them.
 ///
@@ -90,6 +95,7 @@ public final class Server implements AutoCloseable {
   private final PeriodicTask loadSampling;
   private final Clock clock;
   private final Capabilities capabilities = new Capabilities();
+  private final Supplier<String> cluster;
 
   private final ServerTokens tokens;
 
@@ -142,6 +148,7 @@ public final class Server implements AutoCloseable {
     loadSampling = PeriodicTask.every("caller_load", timers, CallerLoad.INTERVAL, load::sample);
     loadSampling.startAfter(CallerLoad.INTERVAL);
     this.clock = clock;
+    cluster = context.cluster();
     var probes = new ProbePermissions(context.pool());
     var limiter = new TokenLimiter(reads::uncheckedSnapshot, clock);
     var engine =
@@ -386,6 +393,27 @@ public final class Server implements AutoCloseable {
 
   public ReplicaStatus replica() {
     return reads;
+  }
+
+  /// Describes the present state, for an answer to another agent.
+  ///
+  /// @param caller null if no token was checked
+  public Provenance provenance(@Nullable Caller caller) {
+    Snapshot state = store.snapshot();
+    if (!reads.hasValidState()) {
+      return Provenance.NONE;
+    }
+    return new Provenance(
+        Timeline.hash(cluster.get(), 1) | 1,
+        state.restoreIndex(),
+        state.index(),
+        replicas.divergedIndex(),
+        store.purgeIndex(),
+        caller == null ? 0 : caller.authorizer().rulesDigest(),
+        caller == null
+            ? 0
+            : tokens.lifeLeft(caller).map(left -> Math.max(1, left.toMillis())).orElse(0L),
+        reads.contact());
   }
 
   /// The recent requests of each caller.

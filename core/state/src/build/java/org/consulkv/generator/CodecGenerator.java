@@ -35,6 +35,7 @@ public final class CodecGenerator {
   private static final int SHARES_NONE = 50004;
   private static final int MAX_DEPTH = 50005;
   private static final int HAND_WRITTEN = 50006;
+  private static final int UNWRAPPED = 50007;
   private static final int KEY = 50001;
   private static final int JAVA_OPTIONAL = 50002;
   private static final int LIMIT = 50003;
@@ -91,10 +92,13 @@ public final class CodecGenerator {
     line("package " + file.getPackage() + ";");
     line("import java.io.IOException;", "import org.consulkv.state.codec.*;");
     String name = codecClass(file).substring(file.getPackage().length() + 1);
+    line("@SuppressWarnings({\"unchecked\", \"rawtypes\"}) // the types of unwrapped messages");
     line("public final class " + name + "<T> extends MessageCodec<T> {");
     constants(name, messages.stream().filter(CodecGenerator::hasConstant).toList());
     file.getServices().forEach(service -> service.getMethods().forEach(this::method));
-    messages.stream().filter(m -> javaName(m).contains("." + name + ".")).forEach(this::record);
+    messages.stream()
+        .filter(m -> !isUnwrapped(m) && javaName(m).contains("." + name + "."))
+        .forEach(this::record);
     for (Descriptor message : messages) {
       String type = javaName(message);
       String path = path(message);
@@ -167,7 +171,11 @@ public final class CodecGenerator {
 
       int id = roots.indexOf(root);
       line("public static final MessageCodec<" + type + "> " + constantName(path(root)) + " =");
-      line(format("new %s<>(%d, %s.class, %d, \"%s\");", name, id, type, kind(root), table(root)));
+      String literal = (type.contains("<") ? "(Class) " : "") + type.replaceAll("<.*", "");
+      line(
+          format(
+              "new %s<%s>(%d, %s.class, %d, \"%s\");",
+              name, type, id, literal, kind(root), table(root)));
       writes.add(format("case %d -> write%s((%s) value, out);", id, path(root), type));
       reads.add(format("case %d -> { return type().cast(read%s(in)); }", id, path(root)));
     }
@@ -195,7 +203,10 @@ public final class CodecGenerator {
   }
 
   private void writeComponent(FieldDescriptor field) {
-    String value = "value." + camelCase(field.getName()) + "()";
+    String value =
+        isUnwrapped(field.getContainingType())
+            ? "value"
+            : "value." + camelCase(field.getName()) + "()";
     if (field.isRepeated()) {
       Optional<FieldDescriptor> presence = presence(field);
       presence.ifPresent(flag -> line("if (" + value + " != null) {"));
@@ -252,7 +263,11 @@ public final class CodecGenerator {
     }
     readLoop(() -> message.getFields().forEach(this::readField));
     String arguments = components(message).map(CodecGenerator::result).collect(joining(",\n    "));
-    line("return new " + javaName(message) + "(" + arguments + ");");
+    String record = "new " + javaName(message) + "(" + arguments + ")";
+    line(
+        "return "
+            + (!isUnwrapped(message) ? record : arguments.isEmpty() ? "null" : arguments)
+            + ";");
   }
 
   private void readField(FieldDescriptor field) {
@@ -327,12 +342,16 @@ public final class CodecGenerator {
   /// @param write the call of `MessageWriter` for a number and a value, or the method for a message
   private record Type(String java, String absent, String isSet, String write, String read) {
     String boxed() {
-      return switch (java) {
-        case "int" -> "Integer";
-        case "long", "double", "boolean" -> capitalized(java);
-        default -> java;
-      };
+      return CodecGenerator.boxed(java);
     }
+  }
+
+  private static String boxed(String java) {
+    return switch (java) {
+      case "int" -> "Integer";
+      case "long", "double", "boolean" -> capitalized(java);
+      default -> java;
+    };
   }
 
   private static Type typeOf(FieldDescriptor field) {
@@ -440,7 +459,14 @@ public final class CodecGenerator {
         .collect(joining());
   }
 
+  private static boolean isUnwrapped(Descriptor message) {
+    return number(message.getOptions(), UNWRAPPED) != 0;
+  }
+
   private static String javaName(GenericDescriptor type) {
+    if (type instanceof Descriptor message && isUnwrapped(message)) {
+      return components(message).map(field -> boxed(componentType(field))).findAny().orElse("Void");
+    }
     Message options =
         type instanceof Descriptor m ? m.getOptions() : ((EnumDescriptor) type).getOptions();
     String generated = codecClass(type.getFile()) + "." + type.getName();

@@ -87,7 +87,11 @@ abstract class RetryingCall<T> {
   private void handleFailure(Throwable failure) {
     RpcException rpcFailure = toRpcException(failure);
     switch (rpcFailure.reason()) {
-      case REFUSED -> fail(ErrorKind.REFUSED, text(rpcFailure), rpcFailure);
+      case REFUSED -> {
+        leaveWaitingPlace();
+        result.completeExceptionally(
+            new ApiException(ErrorKind.REFUSED, text(rpcFailure), rpcFailure));
+      }
       case UNREACHABLE, NO_LEADER -> attemptFailed(rpcFailure);
       case LOST -> {
         if (routedCall.repeatable()) {
@@ -139,10 +143,9 @@ abstract class RetryingCall<T> {
     }
   }
 
-  void fail(ErrorKind kind, String message, @Nullable Throwable cause) {
+  private void fail(ErrorKind kind, String message, @Nullable Throwable cause) {
     leaveWaitingPlace();
-    result.completeExceptionally(
-        cause == null ? new ApiException(kind, message) : new ApiException(kind, message, cause));
+    result.completeExceptionally(new OutageException(kind, message, cause));
   }
 
   void leaveWaitingPlace() {

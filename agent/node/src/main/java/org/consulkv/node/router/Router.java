@@ -37,6 +37,8 @@ import org.consulkv.server.engine.log.LeaderRetryPause;
 /// Threading: thread-safe. Futures complete on threads of the network and of timers, which must not
 /// be blocked. Cancelling a future cancels the call.
 public final class Router implements AutoCloseable {
+  static final String NO_PATH = "No path to datacenter";
+
   /// Longer than the pauses between the calls that every agent makes in an outage.
   private static final Duration UNREACHABLE_FOR = Duration.ofSeconds(25);
 
@@ -132,8 +134,7 @@ public final class Router implements AutoCloseable {
 
   /// Calls any server of another datacenter.
   public CompletableFuture<Bytes> toDatacenter(String datacenter, RoutedCall routedCall) {
-    return rateLimiter.call(
-        () -> new ServerCall(this, datacenter, "No path to datacenter", routedCall).start());
+    return rateLimiter.call(() -> new ServerCall(this, datacenter, NO_PATH, routedCall).start());
   }
 
   /// Whether this agent is the leader.

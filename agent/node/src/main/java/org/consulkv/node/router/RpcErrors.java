@@ -56,9 +56,7 @@ public final class RpcErrors {
   /// Whether a call of a [Router] has failed because no server could answer, and not because one
   /// has refused it.
   public static boolean isOutage(Throwable failure) {
-    return AsyncErrors.cause(failure) instanceof ApiException error
-        && error.kind() != ErrorKind.TOO_MANY_REQUESTS
-        && !(error.getCause() instanceof RpcException rpc && rpc.reason() == Reason.REFUSED);
+    return AsyncErrors.cause(failure) instanceof OutageException;
   }
 
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {
@@ -69,7 +67,7 @@ public final class RpcErrors {
     }
   }
 
-  private static RunningCall translated(CompletableFuture<Bytes> answer, RunningCall result) {
+  static RunningCall translated(CompletableFuture<Bytes> answer, RunningCall result) {
     var _ =
         answer.whenComplete((bytes, failure) -> {
           if (failure == null) {
@@ -81,7 +79,7 @@ public final class RpcErrors {
     return result;
   }
 
-  private static RpcException toRpcException(Throwable failure) {
+  static RpcException toRpcException(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof RpcException known) {
       return known;

@@ -66,6 +66,7 @@ public final class Store implements StateMachine<Outcome> {
   private final CatalogDigests digests = new CatalogDigests();
   private final TextPool texts = new TextPool();
   private final AtomicLong loads = new AtomicLong();
+  private volatile long purgeIndex;
 
   /// Replaced by a restore, so that trees from before it are not subtracted.
   private volatile AtomicLong keys = new AtomicLong();
@@ -215,6 +216,7 @@ public final class Store implements StateMachine<Outcome> {
     for (Outcome outcome : outcomes) {
       if (outcome instanceof HistoryOutcome.Purged purged) {
         changes.purge(purged.key().encoded(), purged.index());
+        purgeIndex = purged.index();
       }
     }
     return outcomes;
@@ -300,9 +302,16 @@ public final class Store implements StateMachine<Outcome> {
       historyUsage.clear();
       publish(database.begin(image));
       loads.incrementAndGet();
+      purgeIndex = snapshot().index();
     } finally {
       lock.unlock();
     }
+  }
+
+  /// The last index at which a key may have been purged: that of the last purge, or of the snapshot
+  /// that this store was loaded from, because the state does not record purges.
+  public long purgeIndex() {
+    return purgeIndex;
   }
 
   /// A number that grows whenever the whole state is replaced. Caches need it because a repair can

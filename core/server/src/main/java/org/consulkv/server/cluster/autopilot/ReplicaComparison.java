@@ -60,6 +60,7 @@ public final class ReplicaComparison {
   private final Set<String> otherRelease = new TreeSet<>();
 
   private long rounds;
+  private volatile long divergedIndex;
 
   /// The checksums of this server and of another at one index.
   private record Pair(long index, long here, long there) {
@@ -106,6 +107,11 @@ public final class ReplicaComparison {
   /// Whether the server's data differed in the last comparison. Only the leader has results.
   public synchronized boolean differs(String id) {
     return different.contains(id);
+  }
+
+  /// The index of this server's state when it was last found to have diverged; 0 if it never was.
+  public long divergedIndex() {
+    return divergedIndex;
   }
 
   /// Number of servers whose data differs from this one's. Only the leader has results.
@@ -179,6 +185,7 @@ public final class ReplicaComparison {
     LogStatus status = log.get();
     Pair agreed = latestOfMajority(answers, status.peers()).orElse(null);
     if (agreed != null && agreed.differs() && haveOneRelease()) {
+      divergedIndex = own.sample().stream().mapToLong(Checksum::index).max().orElse(agreed.index());
       // Makes the state invalid, which prevents a second report.
       health.diverged(
           "the checksum at index "

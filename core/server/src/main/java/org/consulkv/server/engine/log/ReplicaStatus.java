@@ -47,7 +47,14 @@ public interface ReplicaStatus {
     /// For client agents, which have no state that could be behind.
     public static final Contact NONE = new Contact(false, Duration.ZERO);
 
+    private static final Duration MAX_ELECTION = Duration.ofSeconds(3);
+
     static final Contact LEADER = new Contact(true, Duration.ZERO);
+
+    /// Whether the leader has been silent for longer than most elections take.
+    public boolean isLeaderless() {
+      return last.compareTo(MAX_ELECTION) > 0;
+    }
 
     /// Whether the values are those of a leader, which most responses have.
     public boolean isCurrent() {

@@ -15,10 +15,16 @@ import org.consulkv.state.Snapshot;
 public record Timeline(long id, boolean isOriginal) {
   /// @param cluster see [ClusterContext#cluster]
   public static Timeline of(String cluster, Snapshot snapshot) {
-    long id = snapshot.restoreIndex();
+    long restoreIndex = snapshot.restoreIndex();
+    return new Timeline(hash(cluster, restoreIndex), restoreIndex == 1 && !cluster.contains("/"));
+  }
+
+  /// The id of a cluster's timeline that begins with the restore at this index.
+  public static long hash(String cluster, long restoreIndex) {
+    long id = restoreIndex;
     for (int i = 0; i < cluster.length(); i++) {
       id = RowHasher.mix(id, cluster.charAt(i));
     }
-    return new Timeline(id, snapshot.restoreIndex() == 1 && !cluster.contains("/"));
+    return id;
   }
 }

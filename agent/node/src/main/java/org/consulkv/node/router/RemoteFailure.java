@@ -1,0 +1,73 @@
+package org.consulkv.node.router;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.node.router.OperationsCodec.Failure;
+import org.consulkv.node.router.OperationsCodec.OperationReply;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
+import org.consulkv.server.engine.view.Provenance;
+
+/// Converts the error of an operation to its message in a reply, and back.
+final class RemoteFailure {
+  private RemoteFailure() {}
+
+  /// An unknown token, with the state in which a server has looked for it.
+  static final class Revoked extends RuntimeException {
+    final transient Provenance provenance;
+
+    Revoked(Provenance provenance) {
+      super(UnknownTokenException.PHRASE, null, false, false);
+      this.provenance = provenance;
+    }
+  }
+
+  /// Returns the reply for an error that another server would report too.
+  ///
+  /// @throws RpcException for any other, so that the caller's [Router] decides what to try next
+  static OperationReply toReply(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    if (cause instanceof Revoked revoked) {
+      return reply(revoked.provenance, new UnknownTokenException(), false);
+    }
+    if (cause instanceof UnverifiedTokenException) {
+      throw new RpcException(Reason.NO_LEADER, String.valueOf(cause.getMessage()), cause);
+    }
+    if (cause instanceof ApiException error
+        && error.kind() != ErrorKind.NO_LEADER
+        && error.kind() != ErrorKind.UNKNOWN_OUTCOME) {
+      return reply(Provenance.NONE, error, RpcErrors.isOutage(error));
+    }
+    throw RpcErrors.toRpcException(cause);
+  }
+
+  private static OperationReply reply(Provenance provenance, ApiException error, boolean isOutage) {
+    var failure =
+        new Failure(
+            error.kind().name(),
+            String.valueOf(error.getMessage()),
+            error instanceof UnknownTokenException,
+            isOutage);
+    return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure));
+  }
+
+  static RuntimeException toException(Failure failure, Provenance provenance) {
+    if (failure.unknownToken()) {
+      return new Revoked(provenance);
+    }
+    ErrorKind kind =
+        Stream.of(ErrorKind.values())
+            .filter(known -> known.name().equals(failure.kind()))
+            .findAny()
+            .orElse(ErrorKind.REFUSED);
+    return failure.outage()
+        ? new OutageException(kind, failure.message(), null)
+        : new ApiException(kind, failure.message());
+  }
+}
