@@ -37,8 +37,7 @@ import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.query.RemoteQueryClient;
-import org.consulkv.node.query.RemoteQueryHandler;
+import org.consulkv.node.query.QueryFailover;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Cluster;
 import org.consulkv.node.router.Router;
@@ -154,6 +153,7 @@ record ClusterNode(
             metrics);
 
     var claims = new NodeClaims(server, node.servers(), cluster);
+    Cluster operations = operations(router, Optional.of(server), node.rpcMethods());
     var fences = new LeaderFences(() -> server.status().term(), dependencies.randomSource());
     var keyChecks = new ServerKeyCheckClient(server, router, claims::requireClientAgent, fences);
     var catalog =
@@ -169,12 +169,11 @@ record ClusterNode(
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
-    new RemoteQueryHandler(server.gateway()).addTo(node.rpcMethods());
+
     ForceLeave.addMethod(node.rpcMethods(), server);
     ReplicationRpc.start(
         server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());
-    server.failOverTo(
-        new RemoteQueryClient(router, cluster::datacenters, config.node().datacenter()));
+    server.failOverTo(QueryFailover.through(operations, cluster::datacenters));
     return new ClusterNode(
         node,
         Optional.of(claims),
@@ -182,7 +181,7 @@ record ClusterNode(
         node.servers(),
         node.rpcMethods(),
         router,
-        new Cluster(router, Optional.of(server), node.rpcMethods(), CallWorkers::of),
+        operations,
         catalog,
         CatalogCheckSource.of(
             server,
@@ -218,6 +217,7 @@ record ClusterNode(
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =
         router(config, dependencies, cluster, servers, rpc, Leadership.NONE, rateLimiter, metrics);
+    Cluster operations = operations(router, Optional.empty(), new RpcMethods());
     var keyChecks = new RemoteKeyCheckClient(router, config.node().name(), tokens::agent);
     return new ClusterNode(
         null,
@@ -226,7 +226,7 @@ record ClusterNode(
         servers,
         new RpcMethods(),
         router,
-        new Cluster(router, Optional.empty(), new RpcMethods(), CallWorkers::of),
+        operations,
         new RemoteCatalogClient(router, tokens::agent, keyChecks.writer()),
         new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
         keyChecks,
@@ -255,6 +255,12 @@ record ClusterNode(
     metrics.gauge(GaugeMetric.VIEWS_BYTES, views::bytes);
     metrics.gauge(GaugeMetric.VIEWS_COUNT, views::size);
     return views;
+  }
+
+  private static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
+    var operations = new Cluster(router, server, methods, CallWorkers::of);
+    operations.add(QueryFailover.OPERATIONS);
+    return operations;
   }
 
   private static Router router(

@@ -81,6 +81,11 @@ final class RpcMetrics implements RpcMethods.Decorator, RaftObserver {
   }
 
   @Override
+  public void callRefused() {
+    errors.add(1);
+  }
+
+  @Override
   public void electionStarted() {
     elections.add(1);
   }

@@ -32,7 +32,7 @@ record PreparedQueryExecutor(Gateway gateway, String node, Supplier<String> toke
   public Optional<Result> run(CatalogReader catalog, String nameOrId, InetAddress asker) {
     try {
       return catalog
-          .read(new QueryOperations.ExecuteLocally(nameOrId, options(asker)))
+          .read(new QueryOperations.ExecuteLocally(nameOrId, options(asker), token.get()))
           .map(PreparedQueryExecutor::result);
     } catch (ApiException _) {
       // The id of a template, which cannot be executed without a name, or a token that is gone.
@@ -41,14 +41,14 @@ record PreparedQueryExecutor(Gateway gateway, String node, Supplier<String> toke
   }
 
   private ExecuteOptions options(InetAddress asker) {
-    return new ExecuteOptions(0, false, node, "", AddressFormat.ip(asker), token.get());
+    return new ExecuteOptions(0, false, node, "", AddressFormat.ip(asker));
   }
 
   @Override
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     // The operation resolves the token itself, because a query may have its own.
     Envelope anybody =
-        Envelope.of("", CallerId.ofAddress(AddressFormat.ip(asker)), Runnable::run)
+        Envelope.of(token.get(), CallerId.ofAddress(AddressFormat.ip(asker)), Runnable::run)
             .ignoringToken(true);
     return gateway
         .execute(anybody, new QueryOperations.Execute(nameOrId, options(asker)), QueryOptions.STALE)

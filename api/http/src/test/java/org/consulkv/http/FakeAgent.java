@@ -45,6 +45,7 @@ import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.node.metrics.MetricsHistory;
 import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.node.query.QueryFailover;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Cluster;
 import org.consulkv.node.router.Router;
@@ -87,6 +88,7 @@ final class FakeAgent implements Agent {
     this.server = server;
     this.router = router;
     cluster = new Cluster(router, server, rpc, CallWorkers::of);
+    cluster.add(QueryFailover.OPERATIONS);
     tokens = new AgentTokens(acl(config.acl(), server), Optional.empty());
     var clock = new SystemClock();
     var randomSource = new SystemRandomSource();

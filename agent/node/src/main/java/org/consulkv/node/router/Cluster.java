@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -13,13 +12,14 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.node.router.OperationsCodec.OperationCall;
 import org.consulkv.node.router.OperationsCodec.OperationReply;
+import org.consulkv.node.router.RemoteOperation.Trait;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.operation.Action;
@@ -67,22 +67,9 @@ public final class Cluster {
     void replied(String datacenter, String token, Provenance provenance, boolean isRevoked);
   }
 
-  /// Where an operation comes from.
-  ///
-  /// @param isForwarded whether a follower has sent it
-  /// @param call null for an operation of this agent
-  record Origin(RpcPeer peer, boolean isForwarded, @Nullable RunningCall call) {
-    static final Origin SELF = new Origin(RpcPeer.SELF, false, null);
-
-    /// Reports that the call uses no thread from now on.
-    void beginWait(boolean isCancellable) {
-      if (call != null && isCancellable) {
-        call.beginWait();
-      } else if (call != null) {
-        call.beginUncancellableWait();
-      }
-    }
-  }
+  /// One execution of an operation.
+  record Call<O extends Operation, R extends @Nullable Object>(
+      RemoteOperation<O, R> declared, O operation, CallOptions options, Origin origin) {}
 
   /// @param server empty on a client agent
   /// @param methods those that client agents may call
@@ -107,8 +94,7 @@ public final class Cluster {
       RemoteOperation<O, R> declared) {
     declarations.put(declared.method().request().type(), declared);
     if (handler != null) {
-      handler.add(
-          declared, (operation, options, origin) -> route(declared, operation, options, origin));
+      handler.add(declared, call -> route(handler, call));
     }
   }
 
@@ -143,22 +129,28 @@ public final class Cluster {
   /// @param <R> must be the type of its result
   public <R extends @Nullable Object> CompletableFuture<Reply<R>> call(
       Operation operation, CallOptions options) {
-    CompletableFuture<Reply<R>> routed =
-        AsyncErrors.attempt(() -> route(declarationOf(operation), operation, options, Origin.SELF));
+    var result = new CompletableFuture<Reply<R>>();
     String datacenter = isRemote(options) ? options.datacenter() : "";
-    return AsyncErrors.cancelling(
-        routed,
-        routed.handle((reply, failure) -> {
+    AsyncErrors.whenDone(
+        AsyncErrors.<Reply<R>>attempt(
+                () -> start(declarationOf(operation), operation, options, result))
+            .whenComplete((reply, failure) -> {
+              if (failure == null) {
+                observer.replied(datacenter, options.token(), reply.provenance(), false);
+              } else if (AsyncErrors.cause(failure) instanceof RemoteFailure.Revoked revoked) {
+                observer.replied(datacenter, options.token(), revoked.provenance, true);
+              }
+            }),
+        (reply, failure) -> {
           if (failure == null) {
-            observer.replied(datacenter, options.token(), reply.provenance(), false);
-            return reply;
+            result.complete(reply);
+          } else {
+            Throwable cause = AsyncErrors.cause(failure);
+            result.completeExceptionally(
+                cause instanceof RemoteFailure.Revoked ? new UnknownTokenException() : cause);
           }
-          if (AsyncErrors.cause(failure) instanceof RemoteFailure.Revoked revoked) {
-            observer.replied(datacenter, options.token(), revoked.provenance, true);
-            throw new UnknownTokenException();
-          }
-          throw new CompletionException(AsyncErrors.cause(failure));
-        }));
+        });
+    return result;
   }
 
   /// @throws IllegalArgumentException if the operation was not [added][#add]
@@ -181,60 +173,101 @@ public final class Cluster {
     return !options.datacenter().isEmpty() && router.isRemote(options.datacenter());
   }
 
+  private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> start(
+      RemoteOperation<O, R> declared,
+      O operation,
+      CallOptions options,
+      CompletableFuture<?> result) {
+    boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote(options);
+    var call =
+        new Call<>(declared, operation, options, new Origin(RpcPeer.SELF, false, isServer, result));
+    if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
+      return toServer(call);
+    }
+    return isRemote(options) ? toDatacenter(call) : route(handler, call);
+  }
+
+  /// Decides on a server where an operation runs, whichever agent has started it.
   private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> route(
-      RemoteOperation<O, R> declared, O operation, CallOptions options, Origin origin) {
-    OperationHandler here = handler;
-    if (here == null) {
-      return received(declared, router.toServer(encode(declared, operation, options, false)));
+      OperationHandler here, Call<O, R> call) {
+    return here.admit(
+        call,
+        trail -> {
+          if (isRemote(call.options())) {
+            return toDatacenter(call);
+          }
+          Supplier<CompletableFuture<Reply<R>>> local = () -> here.run(call, trail);
+          if (call.operation().placement() == Placement.LEADER && !router.leads()) {
+            return toLeader(call, local);
+          }
+          return local
+              .get()
+              .exceptionallyCompose(failure -> {
+                if (UnusableStateException.caused(failure)) {
+                  return call.origin().isSelf()
+                      ? toServer(call)
+                      : CompletableFuture.failedFuture(failure);
+                }
+                return call.declared().has(Trait.MAY_NEED_LEADER) && LogErrors.isNoLeader(failure)
+                    ? toLeader(call, local)
+                    : CompletableFuture.failedFuture(failure);
+              });
+        });
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toServer(Call<?, R> call) {
+    return received(call, router.toServer(encode(call, call.options(), false)));
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toDatacenter(Call<?, R> call) {
+    String datacenter = call.options().datacenter();
+    if (!router.knows(datacenter)) {
+      throw new OutageException(ErrorKind.REFUSED, Router.NO_PATH, null);
     }
-    if (isRemote(options)) {
-      if (!router.knows(options.datacenter())) {
-        throw new OutageException(ErrorKind.REFUSED, Router.NO_PATH, null);
-      }
-      origin.beginWait(operation.isQuery());
-      RoutedCall call = encode(declared, operation, options.in(""), false);
-      return received(declared, router.toDatacenter(options.datacenter(), call));
+    call.origin().beginWait(call.operation().isQuery());
+    return received(
+        call, router.toDatacenter(datacenter, encode(call, call.options().in(""), false)));
+  }
+
+  /// @param local runs instead if this server becomes the leader
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toLeader(
+      Call<?, R> call, Supplier<CompletableFuture<Reply<R>>> local) {
+    if (call.origin().isForwarded()) {
+      throw new ApiException(ErrorKind.NO_LEADER, "not the leader");
     }
-    Supplier<CompletableFuture<Reply<R>>> local =
-        () -> here.run(declared, operation, options, origin);
-    if (operation.placement() == Placement.LEADER && !router.leads()) {
-      if (origin.isForwarded()) {
-        throw new ApiException(ErrorKind.NO_LEADER, "not the leader");
-      }
-      return router
-          .toLeader(encode(declared, operation, options, true))
-          .thenCompose(answer -> answer.map(bytes -> decode(declared, bytes)).orElseGet(local));
-    }
-    return origin.call() != null
-        ? local.get()
-        : UnusableStateException.orElse(
-            local.get(),
-            () -> received(declared, router.toServer(encode(declared, operation, options, false))));
+    return call.origin()
+        .cancels(router.toLeader(encode(call, call.options(), true)))
+        .thenCompose(
+            answer -> answer.map(bytes -> decode(call.declared(), bytes)).orElseGet(local));
   }
 
   private <O extends Operation> RoutedCall encode(
-      RemoteOperation<O, ?> declared, O operation, CallOptions options, boolean isForwarded) {
-    var message =
-        new OperationCall(options, declared.method().encodeRequest(operation), isForwarded);
-    Bytes request = OperationsCodec.OPERATION_CALL.toBytes(message);
-    if (request.length() > declared.maxRequestBytes()) {
+      Call<O, ?> call, CallOptions options, boolean isForwarded) {
+    RemoteOperation<O, ?> declared = call.declared();
+    Bytes operation = declared.method().encodeRequest(call.operation());
+    Bytes request =
+        OperationHandler.FRAME.encodeRequest(
+            new OperationCall(options, operation, isForwarded, call.origin().isServer()));
+    if (request.length() > declared.maxRequestBytes) {
       throw new ApiException(ErrorKind.TOO_LARGE, "the request is too long for a call to a server");
     }
-    boolean isPrompt = operation.isQuery() && !options.query().blocks();
-    var call =
+    boolean isQuery = call.operation().isQuery();
+    // An action may wait for another datacenter.
+    boolean isPrompt = call.operation() instanceof Read<?> && !options.query().blocks();
+    var routed =
         new RoutedCall(
             declared.method().name(),
             request,
-            operation.isQuery() || declared.isIdempotent(),
-            declared.timeout().plusNanos(options.query().waitNanos()),
+            isQuery || declared.has(Trait.IDEMPOTENT),
+            declared.timeout.plusNanos(options.query().waitNanos()),
             router.nanos(),
             _ -> isPrompt);
-    return options.holds() ? call : call.withoutWaiting();
+    return options.holds() ? routed : routed.withoutWaiting();
   }
 
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> received(
-      RemoteOperation<?, R> declared, CompletableFuture<Bytes> answer) {
-    return AsyncErrors.cancelling(answer, answer.thenCompose(bytes -> decode(declared, bytes)));
+      Call<?, R> call, CompletableFuture<Bytes> answer) {
+    return call.origin().cancels(answer).thenCompose(bytes -> decode(call.declared(), bytes));
   }
 
   /// A long reply counts as input until its callbacks have run, because the replies to many calls
@@ -244,7 +277,7 @@ public final class Cluster {
     Executor worker = workers.apply(RpcPeer.SELF);
     if (answer.length() <= MemoryBudget.SMALL_BYTES) {
       Reply<R> reply = reply(declared, answer);
-      return declared.isShort().test(reply.value())
+      return declared.isShort.test(reply.value())
           ? CompletableFuture.completedFuture(reply)
           : CompletableFuture.supplyAsync(() -> reply, worker);
     }

@@ -8,9 +8,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.node.router.Cluster.Call;
 import org.consulkv.node.router.OperationsCodec.OperationCall;
 import org.consulkv.node.router.OperationsCodec.OperationReply;
+import org.consulkv.node.router.RemoteOperation.Trait;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.Timers;
@@ -18,6 +22,7 @@ import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
@@ -36,10 +41,13 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.codec.CallMethod;
+import org.consulkv.state.codec.MessageWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The server's side of [Cluster]: receives remote operations, and runs them through the gateway.
@@ -49,6 +57,9 @@ import org.jspecify.annotations.Nullable;
 final class OperationHandler {
   static final CallMethod<OperationCall, OperationReply> FRAME =
       new CallMethod<>("", OperationsCodec.OPERATION_CALL, OperationsCodec.OPERATION_REPLY);
+
+  /// The number of `OperationReply.result`.
+  private static final int RESULT_FIELD = 1;
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final long MAX_WAIT_NANOS = Duration.ofMinutes(10).toNanos();
@@ -62,11 +73,6 @@ final class OperationHandler {
   /// Whether another check is due. Without waiting calls, there is none.
   private final AtomicBoolean isChecking = new AtomicBoolean();
 
-  /// Runs a received operation here, or sends it on.
-  interface Route<O, R extends @Nullable Object> {
-    CompletableFuture<Reply<R>> start(O operation, CallOptions options, Cluster.Origin origin);
-  }
-
   OperationHandler(
       Server server, RpcMethods methods, Timers timers, Function<RpcPeer, Executor> workers) {
     this.server = server;
@@ -74,82 +80,162 @@ final class OperationHandler {
     this.workers = workers;
     leaderCheck =
         new PeriodicTask(
-            "view_leader_check",
+            "call_leader_check",
             timers,
             Backoff.fixed(CHECK_INTERVAL),
             _ -> CompletableFuture.completedFuture(checkLeader()));
     leaderCheck.startAfter(PeriodicTask.UNTIL_WOKEN);
   }
 
+  /// @param route runs a received operation here, or forwards it
   <O extends Operation, R extends @Nullable Object> void add(
-      RemoteOperation<O, R> declared, Route<O, R> route) {
+      RemoteOperation<O, R> declared, Function<Call<O, R>, CompletableFuture<Reply<R>>> route) {
     methods
-        .accepting(declared.maxRequestBytes())
+        .accepting(declared.maxRequestBytes)
         .on(declared.method().name(), request -> answer(declared, route, request));
   }
 
   private <O extends Operation, R extends @Nullable Object> RunningCall answer(
-      RemoteOperation<O, R> declared, Route<O, R> route, Bytes request) {
-    OperationCall call = FRAME.decodeRequest(request);
-    O operation = declared.method().decodeRequest(call.operation());
+      RemoteOperation<O, R> declared,
+      Function<Call<O, R>, CompletableFuture<Reply<R>>> route,
+      Bytes request) {
+    // The transport checks only the length of long requests.
+    if (request.length() > declared.maxRequestBytes) {
+      throw new RpcException(RpcException.Reason.REFUSED, "the request is too long");
+    }
+    OperationCall frame = FRAME.decodeRequest(request);
+    RpcPeer peer = RpcPeer.current();
+    if (frame.asServer()
+        && !(peer.server()
+            && declared.has(Trait.TRUSTS_SERVERS)
+            && frame.options().datacenter().isEmpty())) {
+      throw new RpcException(
+          RpcException.Reason.REFUSED, Denial.PHRASE + ": the call needs a token");
+    }
     var running = new RunningCall();
-    var origin = new Cluster.Origin(RpcPeer.current(), call.forwarded(), running);
+    var origin = new Origin(peer, frame.forwarded(), frame.asServer(), running);
     CallAllowance allowance = CallAllowance.current();
-    CompletableFuture<Reply<R>> routed =
-        AsyncErrors.attempt(() -> route.start(operation, call.options(), origin));
-    AsyncErrors.whenDone(running, (_, _) -> routed.cancel(false));
+    Supplier<CompletableFuture<Bytes>> start =
+        () -> {
+          O operation = declared.method().decodeRequest(frame.operation());
+          return route
+              .apply(new Call<>(declared, operation, frame.options(), origin))
+              .thenCompose(reply -> {
+                Executor executor =
+                    declared.isShort.test(reply.value()) ? Runnable::run : workers.apply(peer);
+                return CompletableFuture.supplyAsync(
+                    () -> encode(declared, operation, reply), allowance.boundTo(executor));
+              });
+        };
     return RpcErrors.translated(
-        routed
-            .thenCompose(reply -> {
-              Executor executor =
-                  declared.isShort().test(reply.value())
-                      ? Runnable::run
-                      : workers.apply(origin.peer());
-              return CompletableFuture.supplyAsync(
-                  () -> encode(declared, reply), allowance.boundTo(executor));
-            })
-            .exceptionally(failure -> FRAME.encodeResponse(RemoteFailure.toReply(failure))),
+        AsyncErrors.attempt(() -> schedule(declared, frame, peer, start))
+            .exceptionally(failure -> {
+              OperationReply reply = RemoteFailure.toReply(failure);
+              methods.decorator().callRefused();
+              return FRAME.encodeResponse(reply);
+            }),
         running);
   }
 
-  private static <R extends @Nullable Object> Bytes encode(
-      RemoteOperation<?, R> declared, Reply<R> reply) {
-    Bytes result = declared.method().encodeResponse(reply.value());
-    return FRAME.encodeResponse(
-        new OperationReply(
-            result, reply.index(), reply.filtered(), reply.provenance(), Optional.empty()));
+  /// Starts a call on this thread, or on a worker if it is long or costly. A long request that
+  /// needs a permission is not even decoded before its token has shown that.
+  private CompletableFuture<Bytes> schedule(
+      RemoteOperation<?, ?> declared,
+      OperationCall frame,
+      RpcPeer peer,
+      Supplier<CompletableFuture<Bytes>> start) {
+    Read<?> permitted = declared.beforeDecoding;
+    if (permitted == null || frame.operation().length() <= MemoryBudget.SMALL_BYTES) {
+      return declared.has(Trait.COSTLY)
+          ? CompletableFuture.completedFuture(start)
+              .thenComposeAsync(Supplier::get, workers.apply(peer))
+          : start.get();
+    }
+    String token = frame.options().token();
+    Envelope envelope = Envelope.of(token, peer, workers.apply(peer));
+    Provenance arrival = server.provenance(null);
+    return reportingRevocation(
+            server.gateway().read(envelope, permitted, QueryOptions.DEFAULT), token, arrival)
+        .thenCompose(_ -> CallWorkers.compose(envelope.callerId(), start));
   }
 
-  /// Runs an operation on this server, and records it in the audit log.
-  <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> run(
-      RemoteOperation<O, R> declared, O operation, CallOptions options, Cluster.Origin origin) {
+  /// Writes the result in place, because a copy would double the memory of a long one.
+  private static <O extends Operation, R extends @Nullable Object> Bytes encode(
+      RemoteOperation<O, R> declared, O operation, Reply<R> reply) {
+    var out = new MessageWriter(CallAllowance.current()::reserveOutput);
+    int start = out.begin(RESULT_FIELD);
+    declared.method().response().write(declared.bound.apply(operation, reply.value()), out);
+    out.end(start);
+    FRAME
+        .response()
+        .write(
+            new OperationReply(
+                Bytes.EMPTY, reply.index(), reply.filtered(), reply.provenance(), Optional.empty()),
+            out);
+    return Bytes.owning(out.toByteArray());
+  }
+
+  /// Applies what every server on the way of a call must, also one that only forwards it: the audit
+  /// log, the guard and the request limit. The limit is for other agents.
+  <O extends Operation, T> CompletableFuture<T> admit(
+      Call<O, ?> call, Function<AuditTrail, CompletableFuture<T>> next) {
+    RemoteOperation<O, ?> declared = call.declared();
+    O operation = call.operation();
+    RpcPeer peer = call.origin().peer();
+    if (call.origin().isServer()) {
+      return next.apply(AuditTrail.NONE);
+    }
     String method = declared.method().name();
-    var execution = new Execution<R>(operation, options, origin);
+    Function<AuditTrail, CompletableFuture<T>> checked =
+        trail -> {
+          declared.guard.check(operation, peer, trail);
+          if (call.origin().isSelf() || declared.has(Trait.UNLIMITED)) {
+            return next.apply(trail);
+          }
+          Envelope arrival =
+              Envelope.of("", peer, workers.apply(peer))
+                  .ignoringToken(true)
+                  .limitedAs(method, !operation.isQuery());
+          return server.gateway().authenticate(arrival).thenCompose(_ -> next.apply(trail));
+        };
+    if (declared.has(Trait.UNAUDITED)) {
+      return checked.apply(AuditTrail.NONE);
+    }
+    String name = declared.auditName.apply(operation);
     var event =
-        new CallAudit.Call(
-            method,
-            operation.isQuery() ? "read" : "write",
-            origin.peer(),
-            options.token(),
-            operation::resources);
-    Function<AuditTrail, CompletableFuture<Reply<R>>> start =
-        trail ->
-            execution.start(
-                Envelope.of(options.token(), origin.peer(), workers.apply(origin.peer()))
-                    .auditedBy(trail)
-                    .limitedAs(method, !operation.isQuery()));
-    CompletableFuture<Reply<R>> audited =
-        operation.isQuery()
-            ? methods.audit().runRead(event, start)
-            : methods.audit().run(event, start);
-    // The token may be newer than the state after the arrival, but not than the one before.
-    return AsyncErrors.cancelling(
-        execution.result,
-        audited.exceptionallyCompose(failure ->
+        new CallAudit.Call(method, name, peer, call.options().token(), operation::resources);
+    return name.equals(RemoteOperation.READ)
+        ? methods.audit().runRead(event, checked)
+        : methods.audit().run(event, checked);
+  }
+
+  /// Runs an admitted operation on this server.
+  <R extends @Nullable Object> CompletableFuture<Reply<R>> run(Call<?, R> call, AuditTrail trail) {
+    if (!call.declared().has(Trait.RESOLVES_TOKEN)) {
+      return new Execution<>(call).start(trail);
+    }
+    // Any failure lets the caller try another server, before it applies its down policy.
+    return server
+        .tokens()
+        .catchUp(call.options().token())
+        .exceptionallyCompose(failure ->
             CompletableFuture.failedFuture(
-                AsyncErrors.cause(failure) instanceof UnknownTokenException
-                    ? new RemoteFailure.Revoked(execution.arrival)
-                    : failure)));
+                new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, failure)))
+        .thenCompose(_ -> new Execution<>(call).start(trail));
+  }
+
+  /// Adds the state to the error for an unknown token. The same error may be about another token,
+  /// such as that of a prepared query, and is then no revocation.
+  ///
+  /// @param arrival the token may be newer than the state after the arrival, but not than this one
+  private <T> CompletableFuture<T> reportingRevocation(
+      CompletableFuture<T> outcome, String token, Provenance arrival) {
+    return outcome.exceptionallyCompose(failure ->
+        CompletableFuture.failedFuture(
+            AsyncErrors.cause(failure) instanceof UnknownTokenException
+                    && server.tokens().hasExpired(token)
+                ? new RemoteFailure.Revoked(arrival)
+                : failure));
   }
 
   /// A server that is cut off would never see another change, so its waiting callers must move on.
@@ -184,19 +270,40 @@ final class OperationHandler {
 
   /// Threading: one step at a time.
   private final class Execution<R extends @Nullable Object> {
-    final CompletableFuture<Reply<R>> result = new CompletableFuture<>();
-    final Provenance arrival = server.provenance(null);
+    private final CompletableFuture<Reply<R>> result = new CompletableFuture<>();
+    private final RemoteOperation<?, R> declared;
     private final Operation operation;
     private final CallOptions options;
-    private final Cluster.Origin origin;
+    private final Origin origin;
+    private final boolean usesToken;
 
-    Execution(Operation operation, CallOptions options, Cluster.Origin origin) {
-      this.operation = operation;
-      this.options = options;
-      this.origin = origin;
+    Execution(Call<?, R> call) {
+      declared = call.declared();
+      operation = call.operation();
+      options = call.options();
+      origin = call.origin();
+      usesToken = !origin.isServer() && !declared.has(Trait.IGNORES_TOKEN);
     }
 
-    CompletableFuture<Reply<R>> start(Envelope envelope) {
+    private Envelope envelope(AuditTrail trail) {
+      Executor worker = workers.apply(origin.peer());
+      if (origin.isServer()) {
+        return Envelope.of(Caller.SYSTEM, worker);
+      }
+      Envelope envelope =
+          Envelope.of(options.token(), origin.peer(), worker)
+              .auditedBy(trail)
+              .ignoringToken(!usesToken);
+      return declared.has(Trait.RESOLVES_TOKEN) ? envelope.countedElsewhere() : envelope;
+    }
+
+    /// The permissions are those of the call's own token, or none.
+    private Provenance provenance(Envelope envelope) {
+      return server.provenance(usesToken ? envelope.caller() : null);
+    }
+
+    CompletableFuture<Reply<R>> start(AuditTrail trail) {
+      Provenance arrival = server.provenance(null);
       // An older state could lack the token, and its denial would count as a revocation.
       boolean isBehind = options.known().stateIndex() > arrival.stateIndex();
       if ((options.needsLeader() || isBehind) && arrival.contact().isLeaderless()) {
@@ -204,12 +311,14 @@ final class OperationHandler {
       } else {
         QueryOptions asked = options.query();
         attempt(
-            envelope,
+            envelope(trail),
             arrival,
             isBehind ? Consistency.DEFAULT : asked.consistency(),
             Math.clamp(asked.waitNanos(), 0, MAX_WAIT_NANOS));
       }
-      return result;
+      // A write cannot be withdrawn, so its audit event and its fence must see its real end.
+      return reportingRevocation(
+          operation.isQuery() ? origin.cancels(result) : result, options.token(), arrival);
     }
 
     /// @param before the state from which the attempt starts
@@ -223,7 +332,7 @@ final class OperationHandler {
               asked.maxStale(),
               asked.minIndex(),
               QueryOptions.NEVER,
-              asked.index(),
+              declared.has(Trait.COMPARES) ? before.stateIndex() : asked.index(),
               waitNanos,
               waitNanos == 0 ? 0 : HeapSize.of(operation));
       var reader = new Attempt(envelope, before);
@@ -266,7 +375,7 @@ final class OperationHandler {
       /// A query that has overlapped a restore is repeated, because its result could be from either
       /// timeline.
       void complete(R value, long index, boolean isFiltered) {
-        Provenance after = server.provenance(envelope.caller());
+        Provenance after = provenance(envelope);
         if (operation.isQuery() && !after.hasTimelineOf(before)) {
           attempt(envelope, after, Consistency.STALE, 0);
         } else {
@@ -300,7 +409,7 @@ final class OperationHandler {
             });
         origin.beginWait(true);
         Provenance known = options.known();
-        Provenance now = server.provenance(envelope.caller());
+        Provenance now = provenance(envelope);
         if (known.cluster() != 0
             && !(now.hasTimelineOf(known) && now.permissions() == known.permissions())) {
           wait.expire();

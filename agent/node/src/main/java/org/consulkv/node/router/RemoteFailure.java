@@ -19,12 +19,19 @@ final class RemoteFailure {
   private RemoteFailure() {}
 
   /// An unknown token, with the state in which a server has looked for it.
-  static final class Revoked extends RuntimeException {
+  static final class Revoked extends ApiException {
     final transient Provenance provenance;
 
     Revoked(Provenance provenance) {
-      super(UnknownTokenException.PHRASE, null, false, false);
+      super(ErrorKind.FORBIDDEN, UnknownTokenException.PHRASE);
       this.provenance = provenance;
+    }
+  }
+
+  /// An error that a server has reported about the operation, unlike those of the transport.
+  static final class Reported extends ApiException {
+    Reported(ErrorKind kind, String message) {
+      super(kind, message);
     }
   }
 
@@ -34,7 +41,7 @@ final class RemoteFailure {
   static OperationReply toReply(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
     if (cause instanceof Revoked revoked) {
-      return reply(revoked.provenance, new UnknownTokenException(), false);
+      return reply(revoked.provenance, revoked, false);
     }
     if (cause instanceof UnverifiedTokenException) {
       throw new RpcException(Reason.NO_LEADER, String.valueOf(cause.getMessage()), cause);
@@ -52,7 +59,7 @@ final class RemoteFailure {
         new Failure(
             error.kind().name(),
             String.valueOf(error.getMessage()),
-            error instanceof UnknownTokenException,
+            error instanceof Revoked,
             isOutage);
     return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure));
   }
@@ -68,6 +75,6 @@ final class RemoteFailure {
             .orElse(ErrorKind.REFUSED);
     return failure.outage()
         ? new OutageException(kind, failure.message(), null)
-        : new ApiException(kind, failure.message());
+        : new Reported(kind, failure.message());
   }
 }

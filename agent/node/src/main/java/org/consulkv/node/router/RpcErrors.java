@@ -59,6 +59,11 @@ public final class RpcErrors {
     return AsyncErrors.cause(failure) instanceof OutageException;
   }
 
+  /// Whether another server has received an operation, and has reported this error about it.
+  public static boolean isReported(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof RemoteFailure.Reported;
+  }
+
   private static CompletableFuture<Bytes> start(Supplier<CompletableFuture<Bytes>> call) {
     try {
       return call.get();

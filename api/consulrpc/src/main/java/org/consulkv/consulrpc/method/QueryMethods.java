@@ -99,8 +99,7 @@ final class QueryMethods {
             call.flag("Connect"),
             call.node(call.field("Agent").path("Node").asText()),
             source.path("Node").asText(),
-            source.path("Ip").asText(call.sent.agent().ip()),
-            call.secret());
+            source.path("Ip").asText(call.sent.agent().ip()));
     return call.answer(
             call.run(new QueryOperations.Execute(name(call), options))
                 .thenApply(found -> found.orElseThrow(QueryMethods::notFound)),

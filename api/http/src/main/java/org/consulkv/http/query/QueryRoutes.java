@@ -206,8 +206,7 @@ public final class QueryRoutes {
                   "Error parsing 'connect' value: "),
               request.nodeName(),
               request.query().first(Parameter.NEAR),
-              source(request),
-              request.effectiveToken());
+              source(request));
     } catch (ApiException e) {
       request.send(request.reply(500).plainText(String.valueOf(e.getMessage())));
       return;

@@ -61,6 +61,9 @@ public final class RpcMethods {
 
     /// Called on a network thread for each accepted connection.
     default void connectionAccepted() {}
+
+    /// Called for a call whose handler reports an error in its response, instead of failing.
+    default void callRefused() {}
   }
 
   /// Another protocol on the port of these methods. The transport defines what it has to implement.

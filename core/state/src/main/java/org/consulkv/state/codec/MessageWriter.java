@@ -31,7 +31,7 @@ public final class MessageWriter {
   }
 
   /// @param growth gets the number of further bytes before they are allocated, and may throw
-  MessageWriter(LongConsumer growth) {
+  public MessageWriter(LongConsumer growth) {
     this.growth = growth;
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
 import org.consulkv.state.query.PreparedQuery.FailoverTarget;
@@ -24,16 +25,17 @@ final class DatacenterFailover {
 
   private final RemoteDatacenters others;
   private final PreparedQuery query;
-  private final ExecuteOptions options;
+  private final PreparedQueries.Request request;
   private final CompletableFuture<QueryResult> result = new CompletableFuture<>();
   private final Deque<String> left = new ArrayDeque<>();
   private QueryResult best;
   private int tried;
 
-  private DatacenterFailover(RemoteDatacenters others, QueryResult here, ExecuteOptions options) {
+  private DatacenterFailover(
+      RemoteDatacenters others, QueryResult here, PreparedQueries.Request request) {
     this.others = others;
     this.query = here.query();
-    this.options = options;
+    this.request = request;
     best = here;
   }
 
@@ -45,11 +47,12 @@ final class DatacenterFailover {
 
   /// @param here the result in this datacenter, which is not healthy
   static CompletableFuture<QueryResult> from(
-      QueryResult here, RemoteDatacenters others, ExecuteOptions options) {
-    DatacenterFailover failing = new DatacenterFailover(others, here, options);
+      QueryResult here, RemoteDatacenters others, PreparedQueries.Request request) {
+    DatacenterFailover failing = new DatacenterFailover(others, here, request);
     var _ =
         others
             .nearestFirst()
+            .get()
             .whenComplete((known, failure) -> {
               failing.begin(failure == null ? known : List.of());
             });
@@ -59,7 +62,10 @@ final class DatacenterFailover {
   private void begin(List<String> known) {
     Failover failover = query.service().failover();
     Set<String> wanted = new LinkedHashSet<>();
-    known.stream().limit(Math.max(0, failover.nearestN())).forEach(wanted::add);
+    known.stream()
+        .filter(it -> !it.equals(best.datacenter()))
+        .limit(Math.max(0, failover.nearestN()))
+        .forEach(wanted::add);
     for (String datacenter : named(failover)) {
       if (known.contains(datacenter)) {
         wanted.add(datacenter);
@@ -99,8 +105,13 @@ final class DatacenterFailover {
       return;
     }
     tried++;
+    // The nodes that the options name are those of this datacenter.
+    var options =
+        new ExecuteOptions(request.options().limit(), request.options().connect(), "", "", "");
+    var read = new QueryOperations.ExecuteRemote(query.withToken(""), options);
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(() -> others.execute(datacenter, query, options)),
+        AsyncErrors.attempt(() -> others.sender().read(datacenter, read, request.token(query)))
+            .thenApply(Indexed::value),
         (found, failure) -> {
           if (failure == null) {
             var there =
@@ -110,7 +121,7 @@ final class DatacenterFailover {
           } else {
             LOG.atWarn()
                 .addKeyValue("datacenter", datacenter)
-                .addKeyValue("error", failure.getMessage())
+                .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
                 .log("failed to execute prepared query in remote datacenter");
             best = kept();
           }

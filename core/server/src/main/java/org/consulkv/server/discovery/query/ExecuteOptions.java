@@ -7,6 +7,5 @@ package org.consulkv.server.discovery.query;
 /// @param agent the node of the agent that received the request, for `_agent`
 /// @param near the node to sort by, instead of the query's own setting; may be empty
 /// @param source the client's address, for `_ip`; may be empty
-/// @param token the request's ACL token, for queries without a token of their own; may be empty
 public record ExecuteOptions(
-    int limit, boolean connect, String agent, String near, String source, String token) {}
+    int limit, boolean connect, String agent, String near, String source) {}

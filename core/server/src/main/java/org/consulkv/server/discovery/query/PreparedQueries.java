@@ -64,6 +64,16 @@ public final class PreparedQueries {
     this.datacenter = datacenter;
   }
 
+  /// One execution.
+  ///
+  /// @param secret the caller's
+  record Request(String nameOrId, ExecuteOptions options, String secret) {
+    /// The secret with which the query is executed: its own, or else the caller's.
+    String token(PreparedQuery query) {
+      return query.token().isEmpty() ? secret : query.token();
+    }
+  }
+
   /// Generates an id that no query has.
   QueryId unusedId(Snapshot state) {
     QueryId id = new QueryId(randomSource.uuid());
@@ -121,49 +131,42 @@ public final class PreparedQueries {
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
   CompletableFuture<Optional<QueryResult>> executeAnywhere(
-      CallerId caller, Snapshot snapshot, String nameOrId, ExecuteOptions options) {
+      CallerId caller, Snapshot snapshot, Request request) {
+    String nameOrId = request.nameOrId();
     if (acl.usesPrimary(snapshot)) {
       CompletableFuture<Optional<PreparedQuery>> found =
           nameOrId.length() > SHORT_NAME_CHARS
               ? onWorker(caller, nameOrId, () -> find(snapshots.get(), nameOrId))
               : CompletableFuture.completedFuture(find(snapshot, nameOrId));
       return found
-          .thenApply(query -> query.map(it -> token(it, options)).orElse(options.token()))
+          .thenApply(query -> query.map(request::token).orElse(request.secret()))
           .thenCompose(token -> acl.load(snapshot, token))
-          .thenCompose(_ -> executeWithFailover(caller, snapshot, nameOrId, options));
+          .thenCompose(_ -> executeWithFailover(caller, snapshot, request));
     }
-    return executeWithFailover(caller, snapshot, nameOrId, options);
-  }
-
-  /// The secret with which a query is executed: its own, or else the caller's.
-  public static String token(PreparedQuery query, ExecuteOptions options) {
-    return query.token().isEmpty() ? options.token() : query.token();
+    return executeWithFailover(caller, snapshot, request);
   }
 
   private CompletableFuture<Optional<QueryResult>> executeWithFailover(
-      CallerId caller, Snapshot snapshot, String nameOrId, ExecuteOptions options) {
+      CallerId caller, Snapshot snapshot, Request request) {
     CompletableFuture<Optional<QueryResult>> result =
-        isCostly(snapshot, nameOrId)
+        isCostly(snapshot, request.nameOrId())
             ? null
-            : QueryEvaluator.ifShort(() ->
-                withFailover(execute(snapshot, nameOrId, options, QueryLength.SHORT), options));
-    return result != null ? result : executeOnWorker(caller, nameOrId, options);
-  }
-
-  private CompletableFuture<Optional<QueryResult>> executeOnWorker(
-      CallerId caller, String nameOrId, ExecuteOptions options) {
-    return onWorker(caller, nameOrId, () -> execute(snapshots.get(), nameOrId, options))
-        .thenCompose(here -> withFailover(here, options));
+            : QueryEvaluator.ifShort(
+                () -> withFailover(execute(snapshot, request, QueryLength.SHORT), request));
+    return result != null
+        ? result
+        : onWorker(caller, request.nameOrId(), () -> execute(snapshots.get(), request))
+            .thenCompose(here -> withFailover(here, request));
   }
 
   private CompletableFuture<Optional<QueryResult>> withFailover(
-      Optional<QueryResult> here, ExecuteOptions options) {
+      Optional<QueryResult> here, Request request) {
     if (here.isEmpty()
         || here.get().isHealthy()
         || !DatacenterFailover.isWanted(here.get().query())) {
       return CompletableFuture.completedFuture(here);
     }
-    return DatacenterFailover.from(here.get(), others, options).thenApply(Optional::of);
+    return DatacenterFailover.from(here.get(), others, request).thenApply(Optional::of);
   }
 
   /// Executes a query in this datacenter only. Returns only instances that the query's token, or
@@ -171,20 +174,17 @@ public final class PreparedQueries {
   ///
   /// @return empty if the query does not exist
   /// @throws ApiException if the id is that of a template
-  Optional<QueryResult> execute(Snapshot snapshot, String nameOrId, ExecuteOptions options) {
-    return execute(snapshot, nameOrId, options, QueryLength.LONG);
+  Optional<QueryResult> execute(Snapshot snapshot, Request request) {
+    return execute(snapshot, request, QueryLength.LONG);
   }
 
-  private Optional<QueryResult> execute(
-      Snapshot snapshot, String nameOrId, ExecuteOptions options, QueryLength length) {
-    return resolve(snapshot, nameOrId).map(query -> execute(snapshot, query, options, length));
-  }
-
-  private QueryResult execute(
-      Snapshot snapshot, PreparedQuery query, ExecuteOptions options, QueryLength length) {
-    Authorizer caller = acl.resolve(snapshot, token(query, options)).authorizer();
-    return QueryEvaluator.bounded(
-        snapshot, length, state -> execute(state, query, options, caller));
+  private Optional<QueryResult> execute(Snapshot snapshot, Request request, QueryLength length) {
+    return resolve(snapshot, request.nameOrId())
+        .map(query -> {
+          Authorizer caller = acl.resolve(snapshot, request.token(query)).authorizer();
+          return QueryEvaluator.bounded(
+              snapshot, length, state -> execute(state, query, request.options(), caller));
+        });
   }
 
   QueryResult execute(

@@ -147,8 +147,8 @@ public final class QueryOperations {
   }
 
   /// Executes a query, in other datacenters if this one has no matching instances. The result is
-  /// filtered with the query's token, or else with that of the options. It is empty if the query
-  /// does not exist.
+  /// filtered with the query's token, or else with the caller's. It is empty if the query does not
+  /// exist.
   public record Execute(String nameOrId, ExecuteOptions options)
       implements Action<Optional<QueryResult>> {
     @Override
@@ -165,20 +165,28 @@ public final class QueryOperations {
     public CompletableFuture<Optional<QueryResult>> run(Context context) {
       return context
           .capability(PreparedQueries.class)
-          .executeAnywhere(context.caller().id(), context.snapshot(), nameOrId, options);
+          .executeAnywhere(
+              context.caller().id(),
+              context.snapshot(),
+              new PreparedQueries.Request(nameOrId, options, context.secret()))
+          .thenApply(found -> found.map(QueryResult::forCaller));
     }
   }
 
   /// As [Execute], in this datacenter only. Cannot block, and so finds no template with a regular
   /// expression.
-  public record ExecuteLocally(String nameOrId, ExecuteOptions options)
+  ///
+  /// @param token the secret for a query that has no token of its own
+  public record ExecuteLocally(String nameOrId, ExecuteOptions options, String token)
       implements CatalogReader.Part<Optional<QueryResult>> {
     @Override
     public Optional<QueryResult> evaluate(ReadContext context) {
       Snapshot state = context.snapshot();
       return PreparedQueries.isCostly(state, nameOrId)
           ? Optional.empty()
-          : context.capability(PreparedQueries.class).execute(state, nameOrId, options);
+          : context
+              .capability(PreparedQueries.class)
+              .execute(state, new PreparedQueries.Request(nameOrId, options, token));
     }
   }
 

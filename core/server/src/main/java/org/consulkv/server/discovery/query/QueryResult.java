@@ -1,12 +1,18 @@
 package org.consulkv.server.discovery.query;
 
 import java.util.List;
+import java.util.UUID;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.state.query.PreparedQuery.Failover;
+import org.consulkv.state.query.PreparedQuery.ServiceQuery;
+import org.consulkv.state.query.PreparedQuery.Template;
+import org.consulkv.state.query.QueryId;
 
 /// The result of executing a prepared query.
 ///
-/// @param query the query, with its placeholders replaced
+/// @param query the query, with its placeholders replaced; only a part of it in the result of
+///   [QueryOperations.Execute]
 /// @param nodes the instances, best first
 /// @param datacenter the datacenter of the instances
 /// @param failovers number of other datacenters that were asked
@@ -20,6 +26,29 @@ public record QueryResult(
   public QueryResult {
     nodes = List.copyOf(nodes);
     belowThreshold = belowThreshold && !nodes.isEmpty();
+  }
+
+  /// The same without what a caller that may only execute the query must not learn, above all its
+  /// token, id and session. It keeps the service, the TTL, the conditions on checks, and in `near`
+  /// whether the instances are sorted.
+  QueryResult forCaller() {
+    ServiceQuery all = query.service();
+    String near = all.near().isEmpty() ? "" : QueryValidator.HIDDEN;
+    var service =
+        new ServiceQuery(
+            all.service(),
+            Failover.NONE,
+            all.onlyPassing(),
+            all.ignoreCheckIds(),
+            near,
+            null,
+            null,
+            null,
+            all.connect());
+    var shown =
+        new PreparedQuery(
+            new QueryId(new UUID(0, 0)), "", "", "", service, query.dnsTtl(), Template.NONE, 0, 0);
+    return new QueryResult(shown, nodes, datacenter, failovers, belowThreshold);
   }
 
   /// Whether no other datacenter needs to be asked.

@@ -2,33 +2,25 @@ package org.consulkv.server.discovery.query;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.consulkv.server.discovery.catalog.InstanceSet;
-import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.state.Indexed;
 
-/// Executes prepared queries in other datacenters.
+/// Lets prepared queries reach other datacenters.
 ///
 /// Threading: thread-safe. Futures complete on any thread, which must not be blocked.
-public interface RemoteDatacenters {
-  /// The known datacenters, nearest first.
-  CompletableFuture<List<String>> nearestFirst();
+///
+/// @param nearestFirst returns the known datacenters, which may include this one
+public record RemoteDatacenters(
+    Supplier<CompletableFuture<List<String>>> nearestFirst, Sender sender) {
+  static final RemoteDatacenters NONE =
+      new RemoteDatacenters(
+          () -> CompletableFuture.completedFuture(List.of()),
+          (_, _, _) -> CompletableFuture.completedFuture(new Indexed<>(1, InstanceSet.EMPTY)));
 
-  /// Executes a query in a datacenter. Fails if no server there answers.
-  ///
-  /// @param query the query, with its placeholders replaced
-  CompletableFuture<InstanceSet> execute(
-      String datacenter, PreparedQuery query, ExecuteOptions options);
-
-  RemoteDatacenters NONE =
-      new RemoteDatacenters() {
-        @Override
-        public CompletableFuture<List<String>> nearestFirst() {
-          return CompletableFuture.completedFuture(List.of());
-        }
-
-        @Override
-        public CompletableFuture<InstanceSet> execute(
-            String datacenter, PreparedQuery query, ExecuteOptions options) {
-          return CompletableFuture.completedFuture(InstanceSet.EMPTY);
-        }
-      };
+  /// Runs a read in another datacenter. Fails if no server there answers.
+  public interface Sender {
+    CompletableFuture<Indexed<InstanceSet>> read(
+        String datacenter, QueryOperations.ExecuteRemote read, String token);
+  }
 }

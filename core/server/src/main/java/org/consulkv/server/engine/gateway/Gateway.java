@@ -237,7 +237,11 @@ public final class Gateway {
   private Context validate(Request.Translated request) {
     request.envelope.audit.concerns(request.operation::resources);
     request.operation.validate();
-    return engine().context(Objects.requireNonNull(request.envelope.caller), request.operation);
+    return engine()
+        .context(
+            Objects.requireNonNull(request.envelope.caller),
+            request.envelope.secret,
+            request.operation);
   }
 
   /// An early barrier, for an action whose permission or datacenter depends on stored data.

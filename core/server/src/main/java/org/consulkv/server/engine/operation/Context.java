@@ -24,10 +24,12 @@ import org.consulkv.state.store.Store;
 /// Threading: immutable, so thread-safe.
 public final class Context {
   private final Caller caller;
+  private final String secret;
   private final Snapshot snapshot;
   private final Engine engine;
 
-  Context(Caller caller, Snapshot snapshot, Engine engine) {
+  Context(Caller caller, String secret, Snapshot snapshot, Engine engine) {
+    this.secret = secret;
     this.caller = caller;
     this.snapshot = snapshot;
     this.engine = engine;
@@ -35,6 +37,12 @@ public final class Context {
 
   public Caller caller() {
     return caller;
+  }
+
+  /// The secret that came with the request, for an operation that continues in another datacenter,
+  /// or chooses between tokens. Empty for none. If the request ignores its token, it is unchecked.
+  public String secret() {
+    return secret;
   }
 
   /// The state in which the operation is authorized.

@@ -68,14 +68,14 @@ public final class Engine {
   }
 
   /// @throws UnusableStateException if the operation needs the state, and that is not valid
-  public Context context(Caller caller, Operation operation) {
+  public Context context(Caller caller, String secret, Operation operation) {
     Snapshot state = operation.usesState() ? reads.snapshot() : reads.uncheckedSnapshot();
-    return new Context(caller, operation.isQuery() ? state.guarded() : state, this);
+    return new Context(caller, secret, operation.isQuery() ? state.guarded() : state, this);
   }
 
   /// The same context on the state before its reservation.
   public Context beforeReservation(Context context) {
-    return new Context(context.caller(), context.snapshot().lastExact(), this);
+    return new Context(context.caller(), context.secret(), context.snapshot().lastExact(), this);
   }
 
   /// Binds an authorized read to the permissions of its caller and to the encoder of its result.

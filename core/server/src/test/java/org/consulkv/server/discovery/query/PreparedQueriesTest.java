@@ -27,8 +27,7 @@ import org.consulkv.state.query.QueryId;
 import org.junit.jupiter.api.Test;
 
 class PreparedQueriesTest {
-  private static final ExecuteOptions ALL_INSTANCES =
-      new ExecuteOptions(0, false, "node1", "", "", "");
+  private static final ExecuteOptions ALL_INSTANCES = new ExecuteOptions(0, false, "node1", "", "");
   private final TestServer one = new TestServer();
 
   @Test
@@ -85,18 +84,53 @@ class PreparedQueriesTest {
     store("mesh", new ServiceQuery("web", Failover.NONE, false, null, "", null, null, null, true));
     assertThat(found("all")).containsExactlyInAnyOrder("passing", "warning", "native");
     assertThat(found("mesh")).containsExactly("native");
-    assertThat(
-            execute("all", new ExecuteOptions(0, true, "node1", "", "", "")).orElseThrow().nodes())
+    assertThat(execute("all", new ExecuteOptions(0, true, "node1", "", "")).orElseThrow().nodes())
         .extracting(instance -> instance.node().name())
         .containsExactly("native");
+  }
+
+  @Test
+  void theResultHasOnlyWhatAnyCallerMaySeeOfItsQuery() {
+    var service =
+        new ServiceQuery(
+            "web",
+            PreparedQuery.Failover.NONE,
+            true,
+            List.of("disk"),
+            "private",
+            List.of("private"),
+            Map.of("private", ""),
+            Map.of("private", ""),
+            false);
+    var stored =
+        new PreparedQuery(
+            new QueryId(new UUID(0, 0)),
+            "private",
+            "",
+            "private",
+            service,
+            "5s",
+            PreparedQuery.Template.NONE,
+            0,
+            0);
+    QueryId id = one.run(new QueryOperations.Create("", stored)).join();
+
+    PreparedQuery shown = execute("private", ALL_INSTANCES).orElseThrow().query();
+
+    assertThat(shown.toString()).doesNotContain("private");
+    assertThat(shown.id()).isNotEqualTo(id);
+    assertThat(shown.dnsTtl()).isEqualTo("5s");
+    assertThat(shown.service().service()).isEqualTo("web");
+    assertThat(shown.service().onlyPassing()).isTrue();
+    assertThat(shown.service().ignoreCheckIds()).containsExactly("disk");
+    assertThat(shown.service().near()).isNotEmpty();
   }
 
   @Test
   void executingGivesNoMoreThanAskedFor() {
     instances();
     store("q", ServiceQuery.of("web"));
-    assertThat(
-            execute("q", new ExecuteOptions(1, false, "node1", "", "", "")).orElseThrow().nodes())
+    assertThat(execute("q", new ExecuteOptions(1, false, "node1", "", "")).orElseThrow().nodes())
         .hasSize(1);
   }
 
@@ -122,7 +156,7 @@ class PreparedQueriesTest {
   }
 
   private List<String> near(String near, String agent) {
-    return execute("q", new ExecuteOptions(0, false, agent, near, "10.0.0.1", ""))
+    return execute("q", new ExecuteOptions(0, false, agent, near, "10.0.0.1"))
         .orElseThrow()
         .nodes()
         .stream()
