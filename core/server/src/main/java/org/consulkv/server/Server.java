@@ -187,8 +187,7 @@ public final class Server implements AutoCloseable {
             config.datacenter(),
             context.primaryDatacenter(),
             tokens,
-            context.requestLimit(),
-            new CallerMeter(load, limiter),
+            new CallerMeter(context.requestLimit(), load, limiter),
             engine);
     var queries =
         new PreparedQueries(

@@ -101,6 +101,8 @@ class OperationsTest {
           "answers the agent's own endpoints",
           "http.route",
           "enforces the guards of routes, and limits the size of requests",
+          "http.connect",
+          "denies the authorization of a connection before it checks the body",
           "http.event",
           "lists the events that this agent has received",
           "node.keyring",

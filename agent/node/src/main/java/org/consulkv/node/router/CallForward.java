@@ -47,9 +47,9 @@ public final class CallForward<T extends @Nullable Object> implements Forward {
     var forward = new CallForward<>(router, call, decode);
     gateway.admit(
         envelope.ignoringToken(true).forwardedBy(forward),
-        Placement.LEADER,
         Admission.of(
-            () -> forward.complete(AsyncErrors.attempt(here)),
+            Placement.LEADER,
+            _ -> forward.complete(AsyncErrors.attempt(here)),
             forward.result::completeExceptionally));
     return forward.result;
   }

@@ -377,7 +377,7 @@ final class OperationHandler {
       void complete(R value, long index, boolean isFiltered) {
         Provenance after = provenance(envelope);
         if (operation.isQuery() && !after.hasTimelineOf(before)) {
-          attempt(envelope, after, Consistency.STALE, 0);
+          attempt(envelope.further(), after, Consistency.STALE, 0);
         } else {
           result.complete(new Reply<>(value, index, isFiltered, after, 0));
         }

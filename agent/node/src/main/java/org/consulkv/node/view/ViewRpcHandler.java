@@ -156,7 +156,7 @@ public final class ViewRpcHandler {
     private final Subject<E> subject;
     private final Executor executor;
     private final CallAllowance allowance;
-    private final Envelope envelope;
+    private Envelope envelope;
     private final CompletableFuture<Future<?>> wait;
 
     /// @param wait completes with the read if that has to wait
@@ -206,6 +206,7 @@ public final class ViewRpcHandler {
       long seen = isCurrent ? base.index() : 0;
       long millis =
           isCurrent ? Math.clamp(query.waitMillis(), 1, MAX_WAIT_MILLIS) : MAX_WAIT_MILLIS;
+      envelope = envelope.further();
       CompletableFuture<Indexed<View<E>>> read =
           server
               .gateway()

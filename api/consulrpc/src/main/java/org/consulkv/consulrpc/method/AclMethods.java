@@ -12,7 +12,6 @@ import java.util.function.Function;
 import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
@@ -39,6 +38,7 @@ import org.consulkv.state.acl.AclQueries.TokenFilter;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Token;
+import org.jspecify.annotations.Nullable;
 
 /// Access control: its API, and the calls with which an agent resolves a token for its own
 /// endpoints.
@@ -173,37 +173,33 @@ final class AclMethods {
     return call.readNow(own, TOKEN)
         .thenCompose(first ->
             first.isMissing()
-                ? readAfterCatchUp(call, own)
+                ? readAfterRefresh(call, own)
                 : CompletableFuture.completedFuture(first))
         .thenCompose(now -> {
           if (now.isMissing() || !call.blocks()) {
             return CompletableFuture.completedFuture(now);
           }
-          call.envelope().ignoringToken(false);
-          return call.read(own, TOKEN)
-              .exceptionallyCompose(failure -> {
-                if (!PermissionDeniedException.isDenial(AsyncErrors.cause(failure))) {
-                  return CompletableFuture.failedFuture(failure);
-                }
-                call.envelope().ignoringToken(true);
-                return call.readNow(own, TOKEN);
-              });
+          return call.authenticate()
+              .thenCompose(admitted -> call.read(admitted, own, TOKEN))
+              .exceptionallyCompose(failure -> readUnlessFailed(call, own, failure));
         });
   }
 
-  /// An agent caches that a token is missing, and its read is stale, so this server first learns
-  /// what the leader knows. Without a leader, a state that was current once still decides.
-  private static CompletableFuture<Answer> readAfterCatchUp(Call call, TokenReads.Own own) {
-    Server server = call.methods.server;
-    CompletableFuture<Void> refreshed =
-        server.tokens().refresh(own.secret()).orElse(CompletableFuture.completedFuture(null));
-    return call.follow(refreshed.handle((_, _) -> server.replica().isUnconfirmed()))
-        .thenCompose(unconfirmed -> {
-          if (unconfirmed) {
-            throw server.replica().refusal();
-          }
-          return call.readNow(own, TOKEN);
-        });
+  /// An agent caches that a token is missing, and its read is stale. So the gateway first
+  /// authenticates the token: it refreshes an unknown one, and denies nothing until a leader has
+  /// confirmed this server's state.
+  private static CompletableFuture<Answer> readAfterRefresh(Call call, TokenReads.Own own) {
+    return call.authenticate()
+        .handle((_, failure) -> readUnlessFailed(call, own, failure))
+        .thenCompose(answer -> answer);
+  }
+
+  /// A denial is no error here: the reply says that the token does not exist.
+  private static CompletableFuture<Answer> readUnlessFailed(
+      Call call, TokenReads.Own own, @Nullable Throwable failure) {
+    return failure == null || PermissionDeniedException.isDenial(AsyncErrors.cause(failure))
+        ? call.readNow(own, TOKEN)
+        : CompletableFuture.failedFuture(failure);
   }
 
   private static CompletableFuture<JsonNode> authorize(Call call) {

@@ -34,6 +34,7 @@ import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Admission;
+import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.gateway.Reader;
@@ -68,6 +69,7 @@ final class Call extends CallRequest implements Admission {
   final EventExecutor loop = LOOPS.next();
   private final CallAllowance allowance = CallAllowance.current();
   private @Nullable Envelope envelope;
+  private @Nullable Admitted admitted;
 
   Call(Methods methods, Method method, ConsulCall sent) {
     super(method, sent);
@@ -122,7 +124,7 @@ final class Call extends CallRequest implements Admission {
         method.isForOperators()
             ? made
             : made.limitedAs(method.name, method.placement == Placement.LEADER);
-    gateway().admit(made, method.placement, this);
+    gateway().admit(made, this);
   }
 
   private void requireRoom(Caller caller) {
@@ -137,7 +139,13 @@ final class Call extends CallRequest implements Admission {
   }
 
   @Override
-  public void admitted() {
+  public Placement placement() {
+    return method.placement;
+  }
+
+  @Override
+  public void admitted(Admitted result) {
+    admitted = result;
     gateway().requireDatacenter(envelope());
     if (isLong()) {
       workers().execute(() -> attempt(this::translate));
@@ -228,7 +236,12 @@ final class Call extends CallRequest implements Admission {
   ///
   /// @param writer a constant or a record, so that equal reads share their result
   <T> CompletableFuture<Answer> read(Read<T> read, Writer<T> writer) {
+    return read(admitted(), read, writer);
+  }
+
+  <T> CompletableFuture<Answer> read(Admitted as, Read<T> read, Writer<T> writer) {
     return read(
+        as,
         read,
         waitingOptions(),
         new Result.Encoder<>(writer, !selectsByContent()),
@@ -237,7 +250,7 @@ final class Call extends CallRequest implements Admission {
 
   /// As [#read(Read, Writer)], if calls that share the read need different parts of its value.
   <T> CompletableFuture<Answer> readPart(Read<T> read, Function<T, Result> part) {
-    return read(read, waitingOptions(), ResultEncoder.none(), part);
+    return read(admitted(), read, waitingOptions(), ResultEncoder.none(), part);
   }
 
   private QueryOptions waitingOptions() {
@@ -255,10 +268,15 @@ final class Call extends CallRequest implements Admission {
   /// As [#read(Read, Writer)], without a wait for changes.
   <T> CompletableFuture<Answer> readNow(Read<T> read, Writer<T> writer) {
     return read(
-        read, options(), new Result.Encoder<>(writer, !selectsByContent()), result -> result);
+        admitted(),
+        read,
+        options(),
+        new Result.Encoder<>(writer, !selectsByContent()),
+        result -> result);
   }
 
   private <T, R> CompletableFuture<Answer> read(
+      Admitted as,
       Read<T> read,
       QueryOptions options,
       ResultEncoder<T, R> encoder,
@@ -266,8 +284,8 @@ final class Call extends CallRequest implements Admission {
     var answer = new CompletableFuture<Answer>();
     methods.queries.add(1);
     gateway()
-        .read(
-            envelope(),
+        .run(
+            as,
             read,
             options,
             encoder,
@@ -303,7 +321,7 @@ final class Call extends CallRequest implements Admission {
 
   /// Runs an action. The future completes on the loop.
   <R extends @Nullable Object> CompletableFuture<R> run(Action<R> action) {
-    return follow(gateway().execute(envelope(), action, options()));
+    return follow(gateway().run(admitted(), action, options()));
   }
 
   /// Runs an action whose result is the whole reply.
@@ -363,7 +381,16 @@ final class Call extends CallRequest implements Admission {
     return methods.server.gateway();
   }
 
-  Envelope envelope() {
+  Admitted admitted() {
+    return Objects.requireNonNull(admitted, "the call is not admitted yet");
+  }
+
+  /// Admits the call again with its token, which its method has ignored so far.
+  CompletableFuture<Admitted> authenticate() {
+    return follow(gateway().admit(envelope().further().ignoringToken(false)));
+  }
+
+  private Envelope envelope() {
     return Objects.requireNonNull(envelope, "the call has not reached the gateway");
   }
 

@@ -28,6 +28,7 @@ import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.Admission;
+import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.Forward;
 import org.consulkv.server.engine.gateway.Gateway;
@@ -126,11 +127,10 @@ final class SnapshotMethod implements Snapshots {
           .gateway()
           .admit(
               envelope,
-              Placement.ANY_SERVER,
-              Admission.of(() -> run(envelope), outcome::completeExceptionally));
+              Admission.of(Placement.ANY_SERVER, this::run, outcome::completeExceptionally));
     }
 
-    private void run(Envelope envelope) {
+    private void run(Admitted admitted) {
       Gateway gateway = methods.server.gateway();
 
       CompletableFuture<Outcome> result;
@@ -140,16 +140,16 @@ final class SnapshotMethod implements Snapshots {
                 archive, methods.agent.config().process().spool(), false);
         result =
             gateway
-                .execute(envelope, restore)
+                .run(admitted, restore, QueryOptions.DEFAULT)
                 .thenApply(_ -> to -> to.begin(Snapshots.reply("", 0, ReplicaStatus.Contact.NONE)));
       } else {
         result =
             gateway
-                .execute(
-                    envelope,
+                .run(
+                    admitted,
                     new SnapshotOperations.Save(false),
                     request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
-                .thenApply(export -> to -> save(export.archive(), envelope, to));
+                .thenApply(export -> to -> save(export.archive(), admitted.envelope(), to));
       }
       var _ = result.thenApply(outcome::complete).exceptionally(outcome::completeExceptionally);
     }

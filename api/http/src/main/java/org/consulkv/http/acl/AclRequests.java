@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.Action;
@@ -68,8 +71,15 @@ final class AclRequests {
   }
 
   /// @param failure the beginning of the error about a malformed body
-  static <T> T body(ApiRequest request, JsonMapping<T> mapping, String failure) {
-    return request.decode("Bad request: " + failure + ": ", mapping::read);
+  static <T> void body(
+      ApiRequest request, JsonMapping<T> mapping, String failure, Consumer<T> then) {
+    request.decode("Bad request: " + failure + ": ", mapping::read, then);
+  }
+
+  /// An endpoint that gets the body, as [#body] reads it.
+  static <T> Route.Endpoint withBody(
+      JsonMapping<T> mapping, String failure, BiConsumer<ApiRequest, T> endpoint) {
+    return request -> body(request, mapping, failure, it -> endpoint.accept(request, it));
   }
 
   static ApiException badRequest(String message) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
@@ -93,18 +94,23 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
   }
 
   private void bootstrap(ApiRequest request) {
-    String secret =
-        request.rawBody().length == 0
-            ? ""
-            : AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY).secret();
-    request.respond(new BootstrapReset(dataDir, secret), AclJson.BOOTSTRAP_TOKEN);
+    Consumer<String> run =
+        secret -> request.respond(new BootstrapReset(dataDir, secret), AclJson.BOOTSTRAP_TOKEN);
+    if (request.rawBody().length == 0) {
+      run.accept("");
+    } else {
+      AclRequests.body(request, AclJson.BOOTSTRAP, MALFORMED_BODY, it -> run.accept(it.secret()));
+    }
   }
 
   private static void authorize(ApiRequest request) {
-    List<PermissionCheck> checks =
-        request.decode("Bad request: " + MALFORMED_BODY + ": ", AclRoutes::readChecks);
-    List<PermissionCheck> answers = PermissionCheck.answer(request.caller(), checks);
-    request.json(json -> AclJson.PERMISSION_CHECK.list().write(json, answers));
+    request.decode(
+        "Bad request: " + MALFORMED_BODY + ": ",
+        AclRoutes::readChecks,
+        checks -> {
+          List<PermissionCheck> answers = PermissionCheck.answer(request.caller(), checks);
+          request.json(json -> AclJson.PERMISSION_CHECK.list().write(json, answers));
+        });
   }
 
   private static List<PermissionCheck> readChecks(byte[] body) throws JsonDecodeException {
@@ -121,7 +127,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
 
   /// Rewrites rules of Consul before 1.4.
   private static void translate(ApiRequest request) {
-    text(request, 200, request.decode(AclRoutes::translated));
+    request.decode(AclRoutes::translated, rules -> text(request, 200, rules));
   }
 
   private static String translated(byte[] rules) {

@@ -3,9 +3,11 @@ package org.consulkv.http.acl;
 import static org.consulkv.http.acl.AclRequests.ACL_READ;
 import static org.consulkv.http.acl.AclRequests.parameterId;
 import static org.consulkv.http.acl.AclRequests.pathId;
+import static org.consulkv.http.acl.AclRequests.withBody;
 import static org.consulkv.http.route.Route.Trait.ERRORS_CARRY_META;
 
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.consulkv.http.acl.AclRequests.Entry;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
@@ -36,8 +38,8 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
 
   void addTo(Routes routes) {
     Route.Endpoint create =
-        request -> request.respond(new TokenWrites.Create(token(request)), AclJson.TOKEN);
-    Route.Endpoint update = AclTokenRoutes::update;
+        withToken((request, it) -> request.respond(new TokenWrites.Create(it), AclJson.TOKEN));
+    Route.Endpoint update = withToken(AclTokenRoutes::update);
     Route.Endpoint delete =
         request -> AclRequests.delete(request, new TokenWrites.Delete(pathId(request, "token")));
     Route.Endpoint readOwn =
@@ -79,13 +81,12 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
         .with(ERRORS_CARRY_META);
   }
 
-  private static NewToken token(ApiRequest request) {
-    return AclRequests.body(request, AclJson.NEW_TOKEN, "Token decoding failed");
+  private static Route.Endpoint withToken(BiConsumer<ApiRequest, NewToken> endpoint) {
+    return withBody(AclJson.NEW_TOKEN, "Token decoding failed", endpoint);
   }
 
-  private static void update(ApiRequest request) {
+  private static void update(ApiRequest request, NewToken token) {
     String path = request.restText();
-    NewToken token = token(request);
     if (path.endsWith(CLONE)) {
       AclId accessor = TokenWrites.accessor(path.substring(0, path.length() - CLONE.length()));
       request.respond(new TokenWrites.Clone(accessor, token.description()), AclJson.TOKEN);

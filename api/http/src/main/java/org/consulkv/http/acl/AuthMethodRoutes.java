@@ -4,6 +4,7 @@ import static org.consulkv.http.acl.AclRequests.ACL_READ;
 import static org.consulkv.http.acl.AclRequests.body;
 import static org.consulkv.http.acl.AclRequests.creates;
 import static org.consulkv.http.acl.AclRequests.delete;
+import static org.consulkv.http.acl.AclRequests.withBody;
 import static org.consulkv.http.route.Route.Trait.ERRORS_CARRY_META;
 
 import java.util.List;
@@ -34,13 +35,15 @@ record AuthMethodRoutes(ReadHandler reading) {
       ResponseFormat.list(AclJson.BINDING_RULE::write);
 
   void addTo(Routes routes) {
+    Route.Endpoint writeMethod =
+        withBody(AclJson.AUTH_METHOD, "AuthMethod decoding failed", AuthMethodRoutes::writeMethod);
     Route.Endpoint deleteMethod =
         request -> delete(request, new AuthMethodOperations.Delete(name(request)));
     Route.Endpoint deleteRule =
         request -> delete(request, new AuthMethodOperations.DeleteRule(id(request)));
     routes
         .at("/v1/acl/auth-method")
-        .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod)
+        .on("PUT", Guard.ACL_WRITE, writeMethod)
         .describe("createAuthMethod", "Create or replace an auth method", ApiType.AUTH_METHOD)
         .documentsBody(ApiType.AUTH_METHOD);
     routes
@@ -54,7 +57,7 @@ record AuthMethodRoutes(ReadHandler reading) {
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, this::method)
                 .describe("readAuthMethod", "Read an auth method", ApiType.AUTH_METHOD)
                 .documentsPermission("acl:read")
-                .on("PUT", Guard.ACL_WRITE, AuthMethodRoutes::writeMethod)
+                .on("PUT", Guard.ACL_WRITE, writeMethod)
                 .describe("updateAuthMethod", "Replace an auth method", ApiType.AUTH_METHOD)
                 .documentsBody(ApiType.AUTH_METHOD)
                 .on("DELETE", Guard.ACL_WRITE, deleteMethod)
@@ -89,8 +92,7 @@ record AuthMethodRoutes(ReadHandler reading) {
     return AclRequests.required(request, "auth method name");
   }
 
-  private static void writeMethod(ApiRequest request) {
-    AuthMethod method = body(request, AclJson.AUTH_METHOD, "AuthMethod decoding failed");
+  private static void writeMethod(ApiRequest request, AuthMethod method) {
     request.respond(
         creates(request)
             ? new AuthMethodOperations.Put(method)
@@ -111,11 +113,17 @@ record AuthMethodRoutes(ReadHandler reading) {
   }
 
   private static void writeRule(ApiRequest request) {
-    request.respond(
-        creates(request)
-            ? new AuthMethodOperations.CreateRule(withoutId(ruleBody(request)))
-            : new AuthMethodOperations.UpdateRule(id(request), ruleBody(request)),
-        AclJson.BINDING_RULE);
+    AclId id = creates(request) ? null : id(request);
+    body(
+        request,
+        AclJson.BINDING_RULE,
+        "BindingRule decoding failed",
+        rule ->
+            request.respond(
+                id == null
+                    ? new AuthMethodOperations.CreateRule(withoutId(rule))
+                    : new AuthMethodOperations.UpdateRule(id, rule),
+                AclJson.BINDING_RULE));
   }
 
   /// A client that sends an id means an update, and would get a second rule.
@@ -124,10 +132,6 @@ record AuthMethodRoutes(ReadHandler reading) {
       throw AclWrite.badRequest("BindingRule ID in URL and payload do not match");
     }
     return rule;
-  }
-
-  private static BindingRule ruleBody(ApiRequest request) {
-    return body(request, AclJson.BINDING_RULE, "BindingRule decoding failed");
   }
 
   private void rule(ApiRequest request) {

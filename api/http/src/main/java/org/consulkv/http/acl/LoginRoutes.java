@@ -1,7 +1,7 @@
 package org.consulkv.http.acl;
 
 import static org.consulkv.http.acl.AclRequests.MALFORMED_BODY;
-import static org.consulkv.http.acl.AclRequests.body;
+import static org.consulkv.http.acl.AclRequests.withBody;
 import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import org.consulkv.http.route.ApiRequest;
@@ -12,6 +12,9 @@ import org.consulkv.http.schema.ApiType;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.login.LoginOperations;
+import org.consulkv.server.security.login.LoginOperations.Credentials;
+import org.consulkv.server.security.login.LoginOperations.OidcCallback;
+import org.consulkv.server.security.login.LoginOperations.OidcStart;
 
 /// `/v1/acl/login`, `/v1/acl/logout`, `/v1/acl/oidc`, and the auth methods that a login page
 /// offers.
@@ -27,12 +30,15 @@ final class LoginRoutes {
   private LoginRoutes() {}
 
   static void addTo(Routes routes) {
+    var login = withBody(Credentials.JSON, MALFORMED_BODY, LoginRoutes::login);
+    var begin = withBody(OidcStart.JSON, MALFORMED_BODY, LoginRoutes::begin);
+    var complete = withBody(OidcCallback.JSON, MALFORMED_BODY, LoginRoutes::complete);
     Route.Endpoint logout =
         request ->
             AclRequests.delete(request, new LoginOperations.Logout(request.effectiveToken()));
     routes
         .at("/v1/acl/login")
-        .on("POST", Guard.NONE, LoginRoutes::login)
+        .on("POST", Guard.NONE, login)
         .describe("logIn", "Exchange a bearer token of an auth method for a token", ApiType.TOKEN)
         .documentsBody(ApiType.LOGIN);
     routes
@@ -41,12 +47,12 @@ final class LoginRoutes {
         .describe("logOut", "Delete the token of a login", ApiType.BOOL);
     routes
         .at("/v1/acl/oidc/auth-url")
-        .on("POST", Guard.NONE, LoginRoutes::begin, MAX_BEGIN_BYTES)
+        .on("POST", Guard.NONE, begin, MAX_BEGIN_BYTES)
         .describe("beginOidcLogin", "Begin a login with OpenID Connect", ApiType.OIDC_URL)
         .documentsBody(ApiType.OIDC_REQUEST);
     routes
         .at("/v1/acl/oidc/callback")
-        .on("POST", Guard.NONE, LoginRoutes::complete, MAX_CALLBACK_BYTES)
+        .on("POST", Guard.NONE, complete, MAX_CALLBACK_BYTES)
         .describe("completeOidcLogin", "Complete a login with OpenID Connect", ApiType.TOKEN)
         .documentsBody(ApiType.OIDC_CALLBACK);
     routes
@@ -56,18 +62,15 @@ final class LoginRoutes {
             "uiListOidcMethods", "List the auth methods for OpenID Connect", ApiType.OBJECT.list());
   }
 
-  private static void login(ApiRequest request) {
-    var given = body(request, LoginOperations.Credentials.JSON, MALFORMED_BODY);
+  private static void login(ApiRequest request, Credentials given) {
     request.respond(new LoginOperations.Login(given, request.clientIp()), AclJson.TOKEN);
   }
 
-  private static void begin(ApiRequest request) {
-    var given = body(request, LoginOperations.OidcStart.JSON, MALFORMED_BODY);
+  private static void begin(ApiRequest request, OidcStart given) {
     request.respond(new LoginOperations.BeginOidc(given, request.clientIp()), AUTH_URL);
   }
 
-  private static void complete(ApiRequest request) {
-    var given = body(request, LoginOperations.OidcCallback.JSON, MALFORMED_BODY);
+  private static void complete(ApiRequest request, OidcCallback given) {
     request.respond(new LoginOperations.CompleteOidc(given, request.clientIp()), AclJson.TOKEN);
   }
 

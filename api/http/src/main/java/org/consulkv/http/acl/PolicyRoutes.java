@@ -1,12 +1,12 @@
 package org.consulkv.http.acl;
 
 import static org.consulkv.http.acl.AclRequests.ACL_READ;
-import static org.consulkv.http.acl.AclRequests.body;
 import static org.consulkv.http.acl.AclRequests.creates;
 import static org.consulkv.http.acl.AclRequests.delete;
 import static org.consulkv.http.acl.AclRequests.parameterId;
 import static org.consulkv.http.acl.AclRequests.pathId;
 import static org.consulkv.http.acl.AclRequests.required;
+import static org.consulkv.http.acl.AclRequests.withBody;
 import static org.consulkv.http.route.Route.Trait.ERRORS_CARRY_META;
 
 import java.util.List;
@@ -23,7 +23,9 @@ import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.PolicyOperations;
+import org.consulkv.server.security.acl.PolicyOperations.NewPolicy;
 import org.consulkv.server.security.acl.RoleOperations;
+import org.consulkv.server.security.acl.RoleOperations.NewRole;
 import org.consulkv.server.security.acl.RoleView;
 import org.consulkv.state.acl.Policy;
 
@@ -39,8 +41,10 @@ record PolicyRoutes(ReadHandler reading) {
       ResponseFormat.list(AclJson.ROLE::write);
 
   void addTo(Routes routes) {
-    Route.Endpoint writePolicy = PolicyRoutes::writePolicy;
-    Route.Endpoint writeRole = PolicyRoutes::writeRole;
+    Route.Endpoint writePolicy =
+        withBody(AclJson.NEW_POLICY, "Policy decoding failed", PolicyRoutes::writePolicy);
+    Route.Endpoint writeRole =
+        withBody(AclJson.NEW_ROLE, "Role decoding failed", PolicyRoutes::writeRole);
     Route.Endpoint deletePolicy =
         request -> delete(request, new PolicyOperations.Delete(pathId(request, "policy")));
     Route.Endpoint deleteRole =
@@ -100,8 +104,7 @@ record PolicyRoutes(ReadHandler reading) {
         .forEach(route -> route.with(ERRORS_CARRY_META));
   }
 
-  private static void writePolicy(ApiRequest request) {
-    var policy = body(request, AclJson.NEW_POLICY, "Policy decoding failed");
+  private static void writePolicy(ApiRequest request, NewPolicy policy) {
     request.run(
         creates(request)
             ? new PolicyOperations.Create(policy)
@@ -132,8 +135,7 @@ record PolicyRoutes(ReadHandler reading) {
     reading.answer(request, new PolicyOperations.All(), POLICIES);
   }
 
-  private static void writeRole(ApiRequest request) {
-    var role = body(request, AclJson.NEW_ROLE, "Role decoding failed");
+  private static void writeRole(ApiRequest request, NewRole role) {
     request.respond(
         creates(request)
             ? new RoleOperations.Create(role)

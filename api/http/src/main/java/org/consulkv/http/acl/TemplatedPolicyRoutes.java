@@ -2,6 +2,7 @@ package org.consulkv.http.acl;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.consulkv.base.text.Choices;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Routes;
@@ -48,12 +49,16 @@ final class TemplatedPolicyRoutes {
 
   private static void preview(ApiRequest request) {
     PolicyTemplate template = named(request);
-    Policy policy =
-        template.preview(
-            request.rawBody().length == 0
-                ? ""
-                : AclRequests.body(request, AclJson.VARIABLES, AclRequests.MALFORMED_BODY).name());
-    request.json(json -> AclJson.POLICY.write(json, policy));
+    Consumer<Policy> send = policy -> request.json(json -> AclJson.POLICY.write(json, policy));
+    if (request.rawBody().length == 0) {
+      send.accept(template.preview(""));
+    } else {
+      AclRequests.body(
+          request,
+          AclJson.VARIABLES,
+          AclRequests.MALFORMED_BODY,
+          variables -> send.accept(template.preview(variables.name())));
+    }
   }
 
   private static PolicyTemplate named(ApiRequest request) {

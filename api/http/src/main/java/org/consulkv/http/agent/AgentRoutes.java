@@ -232,16 +232,19 @@ public final class AgentRoutes {
       DisabledAclRoutes.refuse(request);
       return;
     }
-    String secret =
-        request.decode(bytes ->
-            JsonObject.of(JsonReader.read(bytes)).onlyKnows(List.of("Token")).text("Token"));
+    request.decode(
+        bytes -> JsonObject.of(JsonReader.read(bytes)).onlyKnows(List.of("Token")).text("Token"),
+        secret -> setToken(request, access.tokens(), secret));
+  }
+
+  private void setToken(ApiRequest request, AgentTokens tokens, String secret) {
     String name = request.restText();
     Optional<AgentTokens.Kind> kind = AgentTokens.Kind.parse(name);
     if (kind.isEmpty()) {
       throw new ApiException(ErrorKind.NOT_FOUND, "Token \"" + name + "\" is unknown");
     }
     request.follow(
-        CompletableFuture.runAsync(() -> access.tokens().set(kind.get(), secret), mayBlock),
+        CompletableFuture.runAsync(() -> tokens.set(kind.get(), secret), mayBlock),
         _ -> request.ok());
   }
 

@@ -55,7 +55,7 @@ final class BlockingServiceRead implements PendingResponse {
     if (!ended) {
       request.exchange().setPending(this);
       timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-      token = TokenWatch.start(request.envelope(), this::answerNow);
+      token = TokenWatch.start(request.admitted(), this::answerNow);
     }
   }
 

@@ -56,7 +56,7 @@ public final class CheckRoutes {
                 .takes(Parameter.FILTER),
             routes
                 .at("/v1/agent/check/register")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.check(this::register))
                 .describe("registerCheck", "Register a health check")
                 .documentsBody(ApiType.CHECK_DEFINITION),
             routes
@@ -122,8 +122,7 @@ public final class CheckRoutes {
     });
   }
 
-  private void register(ApiRequest request) {
-    CheckDefinition definition = DefinitionBodyReader.check(request);
+  private void register(ApiRequest request, CheckDefinition definition) {
     request
         .caller()
         .audit()
@@ -162,8 +161,7 @@ public final class CheckRoutes {
   }
 
   private void update(ApiRequest request) {
-    Update update = request.decode(Update::read);
-    heartbeat(request, update.status(), update.output());
+    request.decode(Update::read, update -> heartbeat(request, update.status(), update.output()));
   }
 
   private record Update(CheckStatus status, String output) {

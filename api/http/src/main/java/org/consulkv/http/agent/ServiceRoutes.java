@@ -73,7 +73,7 @@ public final class ServiceRoutes {
                 .with(Route.Trait.BLOCKS_ON_HASH),
             routes
                 .at("/v1/agent/service/register")
-                .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::register)
+                .on("PUT", Guard.DECIDED_BY_ENDPOINT, DefinitionBodyReader.service(this::register))
                 .describe("registerService", "Register a service")
                 .takes(Parameter.REPLACE_EXISTING_CHECKS)
                 .documentsBody(ApiType.SERVICE_DEFINITION),
@@ -125,8 +125,7 @@ public final class ServiceRoutes {
     }
   }
 
-  private void register(ApiRequest request) {
-    ServiceDefinition definition = DefinitionBodyReader.service(request);
+  private void register(ApiRequest request, ServiceDefinition definition) {
     request
         .caller()
         .audit()

@@ -89,10 +89,13 @@ public final class RegisterRoutes {
 
   private <C extends CatalogCommand> void write(
       ApiRequest request, ApiRequest.BodyReader<RegisterBody<C>> reader) {
-    RegisterBody<C> body = request.decode(reader);
-    var change = new CatalogWrites.Change(body.command(), false);
-    request.caller().audit().concerns(change::resources); // also if it is forwarded
-    request.addressTo(body.datacenter());
-    request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
+    request.decode(
+        reader,
+        body -> {
+          var change = new CatalogWrites.Change(body.command(), false);
+          request.caller().audit().concerns(change::resources); // also if it is forwarded
+          request.addressTo(body.datacenter());
+          request.run(change, _ -> request.json(json -> json.writeBoolean(true)));
+        });
   }
 }

@@ -16,6 +16,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.server.mesh.configentry.ConfigAnswers;
 import org.consulkv.server.mesh.configentry.ConfigEntries;
@@ -65,9 +66,10 @@ public final class ConfigRoutes {
   }
 
   private void put(ApiRequest request) {
-    request.run(
-        request.decode("Bad request: Request decoding failed: ", body -> readPut(request, body)),
-        written -> request.json(json -> json.writeBoolean(written)));
+    request.decode(
+        "Bad request: Request decoding failed: ",
+        body -> readPut(request, body),
+        put -> request.respond(put, JsonTypes.FLAG));
   }
 
   private static ConfigOperations.Put readPut(ApiRequest request, byte[] body)

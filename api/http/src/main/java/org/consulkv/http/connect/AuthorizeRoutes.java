@@ -19,7 +19,9 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.json.JsonType;
@@ -59,8 +61,12 @@ public final class AuthorizeRoutes {
         .at("/v1/agent/connect/authorize")
         .on(
             "POST",
-            Guard.on(Resource.SERVICE, Access.WRITE, request -> connection(request).target()),
-            guarded(this::authorize))
+            Guard.of("service:write", _ -> Permission.NONE),
+            guarded(request ->
+                request.decode(
+                    ConnectRequests.UNDECODABLE,
+                    AuthorizeRoutes::connection,
+                    connection -> authorize(request, connection))))
         .describe("authorizeConnection", "Authorize a connection", ApiType.CONNECTION_DECISION)
         .documentsBody(ApiType.CONNECTION_REQUEST)
         .answeredBy(Placement.HEALTHY_SERVER)
@@ -79,9 +85,11 @@ public final class AuthorizeRoutes {
         (allowed, _) -> request.json(json -> ALLOWED.write(json, allowed)));
   }
 
-  private void authorize(ApiRequest request) {
-    ConnectionRequest connection = connection(request);
+  /// The body names the service, so the route's guard cannot check the permission. A denial still
+  /// precedes the errors about the body's content.
+  private void authorize(ApiRequest request, ConnectionRequest connection) {
     String target = connection.target();
+    request.caller().require(Permission.of(Resource.SERVICE, Access.WRITE, target));
     if (target.isEmpty()) {
       throw ApiRequest.badRequest("Bad request: Target service must be specified");
     }
@@ -126,13 +134,9 @@ public final class AuthorizeRoutes {
     }
   }
 
-  private static ConnectionRequest connection(ApiRequest request) {
-    return request.decode(
-        ConnectRequests.UNDECODABLE,
-        bytes -> {
-          JsonObject fields = JsonObject.of(JsonReader.read(bytes));
-          return new ConnectionRequest(fields.text("Target"), fields.text("ClientCertURI"));
-        });
+  private static ConnectionRequest connection(byte[] body) throws JsonDecodeException {
+    JsonObject fields = JsonObject.of(JsonReader.read(body));
+    return new ConnectionRequest(fields.text("Target"), fields.text("ClientCertURI"));
   }
 
   private record ConnectionRequest(String target, String clientCertUri) {}

@@ -62,7 +62,7 @@ public final class CaRoutes {
   /// Runs the step when the authority exists. The leader creates a missing one.
   void whenCreated(ApiRequest request, Runnable step) {
     request.follow(
-        CaOperations.whenCreated(request.api().gateway(), request.envelope()), _ -> step.run());
+        CaOperations.whenCreated(request.api().gateway(), request.admitted()), _ -> step.run());
   }
 
   private void configuration(ApiRequest request) {
@@ -73,8 +73,10 @@ public final class CaRoutes {
   }
 
   private void configure(ApiRequest request) {
-    var wanted = request.decode(ConnectRequests.UNDECODABLE, CaJson.CONFIGURATION::read);
-    request.run(new CaOperations.Configure(wanted), _ -> request.ok());
+    request.decode(
+        ConnectRequests.UNDECODABLE,
+        CaJson.CONFIGURATION::read,
+        wanted -> request.run(new CaOperations.Configure(wanted), _ -> request.ok()));
   }
 
   private void roots(ApiRequest request) {

@@ -46,7 +46,7 @@ public final class DiscoveryChainRoutes {
         .on(
             "POST",
             read,
-            guarded(request -> answer(request, request.decode(ChainOverrides::parse))))
+            guarded(request -> request.decode(ChainOverrides::parse, it -> answer(request, it))))
         .describe(
             "compileDiscoveryChain",
             "Compile the routes to a service with other settings",

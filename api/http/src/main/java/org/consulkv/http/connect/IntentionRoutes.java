@@ -128,10 +128,11 @@ public final class IntentionRoutes {
   }
 
   private void put(ApiRequest request) {
-    confirm(
-        request,
-        new IntentionWrites.Put(
-            source(request), destination(request), request.decode(IntentionBody::exact)));
+    var source = source(request);
+    var destination = destination(request);
+    request.decode(
+        IntentionBody::exact,
+        body -> confirm(request, new IntentionWrites.Put(source, destination, body)));
   }
 
   private void delete(ApiRequest request) {
@@ -139,15 +140,16 @@ public final class IntentionRoutes {
   }
 
   private void create(ApiRequest request) {
-    request.run(
-        new IntentionWrites.Create(request.decode(IntentionBody::toCreate)),
-        id -> sendId(request, id));
+    request.decode(
+        IntentionBody::toCreate,
+        body -> request.run(new IntentionWrites.Create(body), id -> sendId(request, id)));
   }
 
   private void update(ApiRequest request) {
-    var update =
-        new IntentionWrites.Update(request.restText(), request.decode(IntentionBody::toUpdate));
-    request.run(update, _ -> sendId(request, update.id()));
+    String id = request.restText();
+    request.decode(
+        IntentionBody::toUpdate,
+        body -> request.run(new IntentionWrites.Update(id, body), _ -> sendId(request, id)));
   }
 
   private void deleteById(ApiRequest request) {

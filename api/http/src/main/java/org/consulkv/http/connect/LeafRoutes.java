@@ -104,7 +104,7 @@ public final class LeafRoutes {
       Future<?> timer =
           request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
       Optional<TokenWatch> token =
-          cached.map(_ -> TokenWatch.start(request.envelope(), this::answerNow));
+          cached.map(_ -> TokenWatch.start(request.admitted(), this::answerNow));
       var _ =
           next.whenCompleteAsync(
               (leaf, failure) -> {

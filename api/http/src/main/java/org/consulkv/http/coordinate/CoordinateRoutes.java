@@ -90,10 +90,13 @@ public final class CoordinateRoutes {
   }
 
   private void update(ApiRequest request) {
-    UpdateBody body = request.decode(UPDATE::read);
-    var update = new CoordinateOperations.Update(body.coordinate(), false);
-    request.caller().audit().concerns(update::resources); // also if it is forwarded
-    request.addressTo(body.datacenter());
-    request.run(update, _ -> request.ok());
+    request.decode(
+        UPDATE::read,
+        body -> {
+          var update = new CoordinateOperations.Update(body.coordinate(), false);
+          request.caller().audit().concerns(update::resources); // also if it is forwarded
+          request.addressTo(body.datacenter());
+          request.run(update, _ -> request.ok());
+        });
   }
 }

@@ -1,11 +1,13 @@
 package org.consulkv.http.definition;
 
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.consulkv.checks.CheckDefinition;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.Route;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -14,10 +16,12 @@ import org.consulkv.server.format.json.JsonReader;
 public final class DefinitionBodyReader {
   private DefinitionBodyReader() {}
 
-  /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
-  ///   invalid
-  public static ServiceDefinition service(ApiRequest request) {
-    return request.decode(DefinitionBodyReader::readService).withDefaultToken(request.token());
+  /// An endpoint that refuses a malformed or invalid definition, and passes a valid one on.
+  public static Route.Endpoint service(BiConsumer<ApiRequest, ServiceDefinition> then) {
+    return request ->
+        request.decode(
+            DefinitionBodyReader::readService,
+            it -> then.accept(request, it.withDefaultToken(request.token())));
   }
 
   private static ServiceDefinition readService(byte[] body) throws JsonDecodeException {
@@ -26,10 +30,12 @@ public final class DefinitionBodyReader {
     return read;
   }
 
-  /// @throws org.consulkv.server.engine.error.ApiException if the definition is malformed or
-  ///   invalid
-  public static CheckDefinition check(ApiRequest request) {
-    return request.decode(DefinitionBodyReader::readCheck).withDefaultToken(request.token());
+  /// An endpoint that refuses a malformed or invalid definition, and passes a valid one on.
+  public static Route.Endpoint check(BiConsumer<ApiRequest, CheckDefinition> then) {
+    return request ->
+        request.decode(
+            DefinitionBodyReader::readCheck,
+            it -> then.accept(request, it.withDefaultToken(request.token())));
   }
 
   private static CheckDefinition readCheck(byte[] body) throws JsonDecodeException {

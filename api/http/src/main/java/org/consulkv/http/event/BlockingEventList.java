@@ -34,7 +34,7 @@ final class BlockingEventList implements PendingResponse, Runnable {
     events.addListener(this);
     request.exchange().setPending(this);
     timer = request.exchange().loop().schedule(this::answerNow, waitNanos, TimeUnit.NANOSECONDS);
-    token = TokenWatch.start(request.envelope(), this::answerNow);
+    token = TokenWatch.start(request.admitted(), this::answerNow);
     answerIfChanged(); // an event may have arrived in the meantime
   }
 

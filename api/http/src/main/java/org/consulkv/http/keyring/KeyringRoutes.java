@@ -72,13 +72,19 @@ public final class KeyringRoutes {
   }
 
   private void change(ApiRequest request, KeyringAction action) {
-    String key = request.decode("Bad request: Request decode failed: ", KEY::read).key();
-
-    run(
-        request,
-        new KeyringRequest(
-            action, key, relays(request), isLocalOnly(request), request.effectiveToken()),
-        _ -> request.ok());
+    request.decode(
+        "Bad request: Request decode failed: ",
+        KEY::read,
+        body ->
+            run(
+                request,
+                new KeyringRequest(
+                    action,
+                    body.key(),
+                    relays(request),
+                    isLocalOnly(request),
+                    request.effectiveToken()),
+                _ -> request.ok()));
   }
 
   private void run(ApiRequest request, KeyringRequest body, Consumer<List<KeyringReport>> then) {

@@ -3,6 +3,7 @@ package org.consulkv.http.kv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
@@ -313,12 +314,13 @@ public final class KvRoutes {
     if ((binding == null) == (request.rawBody().length == 0)) {
       throw ApiRequest.badRequest("Give the checks either in the body or as parameters");
     }
+    Consumer<Binding> bind = it -> answer(request, new KvWrites.Bind(new Key(request.rest()), it));
     if (binding == null) {
-      binding =
-          request.decode(
-              body -> BindingReader.fromJson(request, JsonObject.of(JsonReader.read(body))));
+      request.decode(
+          body -> BindingReader.fromJson(request, JsonObject.of(JsonReader.read(body))), bind);
+    } else {
+      bind.accept(binding);
     }
-    answer(request, new KvWrites.Bind(new Key(request.rest()), binding));
   }
 
   private static void unbind(ApiRequest request) {

@@ -103,8 +103,9 @@ public record LoadRoutes(
   }
 
   private static void setLimit(ApiRequest request) {
-    int rate = request.decode(NewLimit.JSON::read).rate();
-    request.respond(new LoadOperations.SetLimit(request.restText(), rate), FLAG);
+    request.decode(
+        NewLimit.JSON::read,
+        it -> request.respond(new LoadOperations.SetLimit(request.restText(), it.rate()), FLAG));
   }
 
   private static double rounded(double value) {

@@ -24,7 +24,6 @@ import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonType;
 import org.consulkv.state.Checksum;
-import org.consulkv.state.autopilot.AutopilotConfig;
 
 /// `/v1/operator/raft` and `/v1/operator/autopilot`. Routes that wait for a read barrier or parse a
 /// body check the permission first.
@@ -135,10 +134,14 @@ public record OperatorRoutes(ReadHandler reading) {
   }
 
   private static void configure(ApiRequest request) {
-    AutopilotConfig config =
-        request.decode("Bad request: Error parsing autopilot config: ", AutopilotJson.CONFIG::read);
-    request.respond(
-        new AutopilotOperations.Configure(config, cas(request.query().first(Parameter.CAS))), FLAG);
+    request.decode(
+        "Bad request: Error parsing autopilot config: ",
+        AutopilotJson.CONFIG::read,
+        config ->
+            request.respond(
+                new AutopilotOperations.Configure(
+                    config, cas(request.query().first(Parameter.CAS))),
+                FLAG));
   }
 
   private static OptionalLong cas(String text) {

@@ -32,12 +32,14 @@ import org.consulkv.server.discovery.query.QueryJson;
 import org.consulkv.server.discovery.query.QueryOperations;
 import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.query.PreparedQuery;
+import org.jspecify.annotations.Nullable;
 
 /// `/v1/query`: prepared queries.
 public final class QueryRoutes {
@@ -140,8 +142,9 @@ public final class QueryRoutes {
   }
 
   private void create(ApiRequest request) {
-    request.run(
-        body(request, (id, query) -> new QueryOperations.Create(id, query)),
+    write(
+        request,
+        QueryOperations.Create::new,
         id -> request.json(json -> TEXT.inside("ID").write(json, id.text())));
   }
 
@@ -182,8 +185,9 @@ public final class QueryRoutes {
   }
 
   private void update(ApiRequest request) {
-    request.run(
-        body(request, (_, query) -> new QueryOperations.Update(request.restText(), query)),
+    write(
+        request,
+        (_, query) -> new QueryOperations.Update(request.restText(), query),
         _ -> request.ok());
   }
 
@@ -281,11 +285,18 @@ public final class QueryRoutes {
     }
   }
 
+  /// Runs the operation that is made of the body.
+  ///
   /// @param operation gets the id as the body has it, and the query
-  private static <T> T body(ApiRequest request, BiFunction<String, PreparedQuery, T> operation) {
-    return request.decode(bytes -> {
-      JsonObject body = JsonObject.of(JsonReader.read(bytes));
-      return operation.apply(body.text("ID"), QueryJson.QUERY.read(body));
-    });
+  private static <R extends @Nullable Object> void write(
+      ApiRequest request,
+      BiFunction<String, PreparedQuery, Action<R>> operation,
+      Consumer<R> then) {
+    request.decode(
+        bytes -> {
+          JsonObject body = JsonObject.of(JsonReader.read(bytes));
+          return operation.apply(body.text("ID"), QueryJson.QUERY.read(body));
+        },
+        action -> request.run(action, then));
   }
 }

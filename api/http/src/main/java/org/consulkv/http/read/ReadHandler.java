@@ -18,7 +18,7 @@ import org.consulkv.node.view.ViewReads;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.WaitTimes;
-import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
@@ -129,7 +129,7 @@ public final class ReadHandler {
             ? new BlockedRead<>(this, request, options)
             : new ImmediateRead<>(request, options);
     queries.add(1);
-    request.api().gateway().read(request.envelope(), read, query, encoder, reader);
+    request.api().gateway().run(request.admitted(), read, query, encoder, reader);
   }
 
   /// The options for the gateway, with the wait of a blocking query.
@@ -143,19 +143,19 @@ public final class ReadHandler {
   /// @param then gets the result, and the options as the headers must report them
   public <T> void read(
       ApiRequest request, ReadOptions options, Read<T> read, BiConsumer<T, ReadOptions> then) {
-    Envelope envelope = request.envelope();
+    Admitted admitted = request.admitted();
     request.follow(
-        request.api().gateway().read(envelope, read, options.query(queryBytes(request))),
-        found -> then.accept(found.value(), options.answered(envelope.freshness())));
+        request.api().gateway().run(admitted, read, options.query(queryBytes(request))),
+        found -> then.accept(found.value(), options.answered(admitted.envelope().freshness())));
   }
 
   /// As [#read], for an action that is a query.
   public <R> void run(
       ApiRequest request, ReadOptions options, Action<R> action, BiConsumer<R, ReadOptions> then) {
-    Envelope envelope = request.envelope();
+    Admitted admitted = request.admitted();
     request.follow(
-        request.api().gateway().execute(envelope, action, options.query(0)),
-        result -> then.accept(result, options.answered(envelope.freshness())));
+        request.api().gateway().run(admitted, action, options.query(0)),
+        result -> then.accept(result, options.answered(admitted.envelope().freshness())));
   }
 
   /// These parameters are applied before the permissions.
@@ -192,13 +192,11 @@ public final class ReadHandler {
         options,
         token,
         (found, _) -> {
-          request.envelope().ignoringToken(found.isEmpty());
-          answer(
-              request,
-              options,
-              found.isEmpty() ? options.query(0) : query(request, options),
-              token,
-              format);
+          if (found.isEmpty()) {
+            answer(request, options, options.query(0), token, format);
+          } else {
+            request.authenticate(() -> answer(request, options, token, format));
+          }
         });
   }
 

@@ -19,7 +19,9 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.gateway.Admission;
+import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Caller;
@@ -55,8 +57,8 @@ public final class ApiRequest implements Admission {
 
   private boolean usesToken;
 
-  /// Null unless the [BodyDecoder] has passed the body to another thread.
-  @Nullable CompletableFuture<?> decoded;
+  /// The last admission; null before the first.
+  private @Nullable Admitted admitted;
 
   /// The client's request if this call is one of the reads that its stream consists of.
   private @Nullable ApiRequest streamRequest;
@@ -123,7 +125,7 @@ public final class ApiRequest implements Admission {
     try {
       read.query = QueryString.of(readTarget);
       read.isQueryParsed = true;
-      api.gateway().admit(read.enclose(true), read.placement(), read);
+      api.gateway().admit(read.enclose(true), read);
     } catch (QueryString.Malformed e) {
       read.sendError(e);
     }
@@ -131,7 +133,7 @@ public final class ApiRequest implements Admission {
 
   /// Passes the request to the gateway, which forwards it or calls its endpoint.
   public void serve() {
-    api.gateway().admit(limited(enclose(true)), placement(), this);
+    api.gateway().admit(limited(enclose(true)), this);
   }
 
   /// Passes the request to the gateway, for a step that needs no token and must run on this agent.
@@ -141,8 +143,7 @@ public final class ApiRequest implements Admission {
     api.gateway()
         .admit(
             counts ? limited(enclose(false)) : enclose(false),
-            Placement.AGENT,
-            Admission.of(step, this::fail));
+            admission(Placement.AGENT, step, this::fail));
   }
 
   /// Checks the permissions again, for responses that are sent later or stay open.
@@ -150,7 +151,33 @@ public final class ApiRequest implements Admission {
   /// @param permitted runs if the request is still permitted
   /// @param denied receives the error otherwise
   public void authorizeAgain(Runnable permitted, Consumer<Throwable> denied) {
-    api.gateway().admit(enclose(true), Placement.AGENT, Admission.of(permitted, denied));
+    api.gateway().admit(enclose(true), admission(Placement.AGENT, permitted, denied));
+  }
+
+  /// Admits the request again with its token, which its route has ignored so far.
+  public void authenticate(Runnable step) {
+    api.gateway()
+        .admit(envelope().further().ignoringToken(false), admission(placement(), step, this::fail));
+  }
+
+  /// Runs a step after work on another thread, with the token and the leader of that time.
+  void continueAfter(CompletableFuture<?> work, Runnable step) {
+    api.gateway().admitAfter(work, admitted(), admission(placement(), step, this::fail));
+  }
+
+  private Admission admission(Placement placement, Runnable step, Consumer<Throwable> refused) {
+    return Admission.of(
+        placement,
+        result -> {
+          adopt(result);
+          step.run();
+        },
+        refused);
+  }
+
+  private void adopt(Admitted result) {
+    admitted = result;
+    envelope = result.envelope();
   }
 
   private Envelope enclose(boolean guarded) {
@@ -175,11 +202,17 @@ public final class ApiRequest implements Admission {
   }
 
   @Override
-  public void admitted() {
+  public void admitted(Admitted result) {
+    adopt(result);
     ViewedRequests.translate(this, required().endpoint());
   }
 
-  public Envelope envelope() {
+  /// The proof with which the gateway runs the operations of this request.
+  public Admitted admitted() {
+    return Objects.requireNonNull(admitted, "the request is not admitted yet");
+  }
+
+  private Envelope envelope() {
     return Objects.requireNonNull(envelope, "the request has not reached the gateway");
   }
 
@@ -199,7 +232,9 @@ public final class ApiRequest implements Admission {
   /// @param datacenter empty if it names none
   public void addressTo(String datacenter) {
     requireDatacenter();
-    envelope().addressedTo(datacenter);
+    if (!datacenter.isEmpty()) {
+      adopt(admitted().addressedTo(datacenter));
+    }
   }
 
   /// Changes a parameter for the agent that the request is forwarded to.
@@ -225,7 +260,7 @@ public final class ApiRequest implements Admission {
 
   /// Runs an action, and passes its result to `then` on the event loop.
   public <R extends @Nullable Object> void run(Action<R> action, Consumer<R> then) {
-    follow(api.gateway().execute(envelope(), action), then);
+    follow(api.gateway().run(admitted(), action, QueryOptions.DEFAULT), then);
   }
 
   /// Runs an action, and responds with its result.
@@ -250,6 +285,7 @@ public final class ApiRequest implements Admission {
   }
 
   /// Where the request is sent before it is parsed.
+  @Override
   public Placement placement() {
     return ViewedRequests.includes(this) ? Placement.DATACENTER : required().placement();
   }
@@ -383,17 +419,18 @@ public final class ApiRequest implements Admission {
     T read(byte[] body) throws JsonDecodeException;
   }
 
-  /// Reads the body; a malformed one is a bad request. All calls for a request must have the same
-  /// reader. They precede its effects and waits, because the [BodyDecoder] may start it again.
+  /// Reads the body; a malformed one is a bad request. A large body is read on another thread, so
+  /// this must be the last statement of its caller.
   ///
+  /// @param then runs on the event loop. Check permissions there, because they may have changed
   /// @throws ApiException as [#rawBody()], or if the body exceeds the [RequestBudget]
-  public <T> T decode(BodyReader<T> reader) {
-    return decode("Request decode failed: ", reader);
+  public <T> void decode(BodyReader<T> reader, Consumer<T> then) {
+    decode("Request decode failed: ", reader, then);
   }
 
   /// @param errorPrefix the beginning of the error about a malformed body
-  public <T> T decode(String errorPrefix, BodyReader<T> reader) {
-    return api.bodies().decode(this, errorPrefix, reader);
+  public <T> void decode(String errorPrefix, BodyReader<T> reader, Consumer<T> then) {
+    api.bodies().decode(this, errorPrefix, reader, then);
   }
 
   /// The request's body, to be stored as it is.

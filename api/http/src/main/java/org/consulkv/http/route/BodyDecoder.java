@@ -3,19 +3,19 @@ package org.consulkv.http.route;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.consulkv.http.route.ApiRequest.BodyReader;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.server.engine.error.Overload;
-import org.consulkv.server.engine.gateway.Postponement;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
 
 /// Decodes the bodies of requests. One with more than [RequestBudget#SMALL_VALUES] or
 /// [#SMALL_DIGITS] can take a second, so it waits for the turn of its caller on another thread. Its
-/// request then starts again, and finds the result (ADR 0702).
+/// request is then admitted again, and continues with the result (ADR 0702).
 ///
 /// Threading: thread-safe; called on the event loop of each request.
 public final class BodyDecoder {
@@ -37,25 +37,21 @@ public final class BodyDecoder {
             QueueLimits.of(waiting, MAX_WAIT, Overload.of("large requests")));
   }
 
-  /// @throws Postponement if the body is decoded on another thread
-  @SuppressWarnings("unchecked") // a request has one reader
-  <T> T decode(ApiRequest request, String errorPrefix, BodyReader<T> reader) {
-    if (request.decoded != null) {
-      return (T) request.decoded.resultNow();
-    }
+  <T> void decode(ApiRequest request, String errorPrefix, BodyReader<T> reader, Consumer<T> then) {
     byte[] body = request.rawBody();
     int values = JsonReader.countValues(body);
     RequestBudget.reserve(request, body.length, values);
     if (values <= RequestBudget.SMALL_VALUES && !hasManyDigits(body)) {
-      return read(body, errorPrefix, reader);
+      then.accept(read(body, errorPrefix, reader));
+      return;
     }
-    request.decoded =
+    CompletableFuture<T> decoded =
         turns.run(
             request.callerId(),
             1,
             body.length,
             () -> CompletableFuture.supplyAsync(() -> read(body, errorPrefix, reader), workers));
-    throw new Postponement(request.decoded);
+    request.continueAfter(decoded, () -> then.accept(decoded.resultNow()));
   }
 
   private static boolean hasManyDigits(byte[] body) {

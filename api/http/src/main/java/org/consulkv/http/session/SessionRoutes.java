@@ -9,7 +9,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.server.keyvalue.session.NewSession;
+import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.state.session.Session;
@@ -63,15 +63,12 @@ public final class SessionRoutes {
   }
 
   private void create(ApiRequest request) {
-    NewSession session = request.decode(bytes -> SessionJson.request(bytes, request.nodeName()));
-    request.run(
-        new SessionOperations.Create(session),
-        id ->
-            request.json(json -> {
-              json.writeStartObject();
-              json.writeStringField("ID", id.text());
-              json.writeEndObject();
-            }));
+    request.decode(
+        bytes -> new SessionOperations.Create(SessionJson.request(bytes, request.nodeName())),
+        create ->
+            request.run(
+                create,
+                id -> request.json(json -> JsonTypes.TEXT.inside("ID").write(json, id.text()))));
   }
 
   private void destroy(ApiRequest request) {

@@ -55,7 +55,7 @@ public final class ChangeFeeds {
           new PassingFormat(ChangePoll.formatOf(request)));
       return;
     }
-    new ChangePoll(this, request, after, !options.blocks()).start(query, wait);
+    new ChangePoll(this, request, after, !options.blocks()).start(request.admitted(), query, wait);
   }
 
   /// Adds a poll that has these changes to the feed of its audience.

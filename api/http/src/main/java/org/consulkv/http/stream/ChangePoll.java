@@ -8,6 +8,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.server.engine.blocking.ParkedQuery;
+import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Reader;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -81,12 +82,9 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   }
 
   /// @param wait how long to wait if nothing has changed; zero to answer at once
-  void start(QueryOptions options, Duration wait) {
+  void start(Admitted admitted, QueryOptions options, Duration wait) {
     request.follow(
-        request
-            .api()
-            .gateway()
-            .execute(request.envelope(), new KvChanges(prefix, after, isFirst), options),
+        request.api().gateway().run(admitted, new KvChanges(prefix, after, isFirst), options),
         result -> {
           caller = result.caller();
           ChangeSet found = result.set();
@@ -103,8 +101,8 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
             request
                 .api()
                 .gateway()
-                .read(
-                    request.envelope(),
+                .run(
+                    admitted,
                     new KvChanges.Reservation(prefix),
                     reserve,
                     ResultEncoder.none(),
@@ -167,10 +165,7 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
   private void answerAgain() {
     stopWaiting();
     request.authorizeAgain(
-        () -> {
-          request.envelope().stayingHere();
-          start(QueryOptions.STALE, Duration.ZERO);
-        },
+        () -> start(request.admitted().stayingHere(), QueryOptions.STALE, Duration.ZERO),
         request::sendError);
   }
 

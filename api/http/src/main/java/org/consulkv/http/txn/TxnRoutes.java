@@ -66,15 +66,16 @@ public final class TxnRoutes {
     int length = request.rawBody("txn_max_req_len").length;
     var reader = new TxnBody(new Extensions(request), datacenter, maxValueBytes, maxOperations);
     boolean details = request.query().has(Parameter.DETAILS);
-    TxnCommand transaction =
-        request.decode(
-            "Failed to parse body: ",
-            body -> reader.read(JsonReader.read(body, TxnBody.maxValues(length)), details));
-    if (transaction.readOnly()) {
-      read(request, transaction);
-    } else {
-      write(request, transaction, length);
-    }
+    request.decode(
+        "Failed to parse body: ",
+        body -> reader.read(JsonReader.read(body, TxnBody.maxValues(length)), details),
+        transaction -> {
+          if (transaction.readOnly()) {
+            read(request, transaction);
+          } else {
+            write(request, transaction, length);
+          }
+        });
   }
 
   private static void write(ApiRequest request, TxnCommand transaction, long requestBytes) {

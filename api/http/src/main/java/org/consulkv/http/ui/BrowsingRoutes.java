@@ -162,9 +162,9 @@ public final class BrowsingRoutes {
   }
 
   private static void checkRules(ApiRequest request) {
-    request.run(
-        request.decode(rules -> new RuleReports.Parse(new String(rules, UTF_8))),
-        parsed -> request.json(json -> RuleReports.Parsed.JSON.write(json, parsed)));
+    request.decode(
+        rules -> new RuleReports.Parse(new String(rules, UTF_8)),
+        parse -> request.respond(parse, RuleReports.Parsed.JSON));
   }
 
   private void tokenRules(ApiRequest request) {

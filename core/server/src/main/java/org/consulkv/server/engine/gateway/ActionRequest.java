@@ -1,77 +1,80 @@
 package org.consulkv.server.engine.gateway;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /// The last stage of an [Action].
 ///
 /// Threading: as its [Envelope]; the outcome arrives on any thread.
-final class ActionRequest<R extends @Nullable Object> extends Request.Translated
-    implements BiConsumer<R, @Nullable Throwable> {
+final class ActionRequest<R extends @Nullable Object> extends Request {
   final CompletableFuture<R> result = new CompletableFuture<>();
-  private final Gateway gateway;
   private final Action<R> action;
-  private long startNanos;
 
   ActionRequest(Gateway gateway, Envelope envelope, Action<R> action, QueryOptions options) {
-    super(envelope, action, options);
-    this.gateway = gateway;
+    super(gateway, envelope, options);
     this.action = action;
   }
 
   @Override
-  void run(Context context) {
-    startNanos = counters().nowNanos();
-    // The executor may be the event loop of a server's connection, where the parsing of a large
-    // policy would delay heartbeats.
-    CompletableFuture<R> outcome =
-        hasWaited && !action.isQuery() && freshness != null && !action.isEssential(context)
-            ? CompletableFuture.completedFuture(context)
-                .thenComposeAsync(action::run, Thread::startVirtualThread)
-            : runNow(context);
-    var _ = outcome.whenComplete(this);
+  Operation operation() {
+    return action;
   }
 
-  private CompletableFuture<R> runNow(Context context) {
+  @Override
+  void execute(Context context, History history) {
+    long startNanos = counters().nowNanos();
+    // The executor may be the event loop of a server's connection, where the parsing of a large
+    // policy would delay heartbeats.
+    boolean leavesExecutor =
+        history.has(History.Event.WAITED) && history.barrier() != null && !action.isQuery();
+    CompletableFuture<R> outcome =
+        leavesExecutor && !action.isEssential(context)
+            ? CompletableFuture.completedFuture(context)
+                .thenComposeAsync(action::run, Thread::startVirtualThread)
+            : runNow(context, history);
+    var _ = outcome.whenComplete((value, failure) -> finish(value, failure, history, startNanos));
+  }
+
+  private CompletableFuture<R> runNow(Context context, History history) {
     try {
       return action.run(context);
     } catch (Reservation.Conflict conflict) {
-      if (needsResultOf(conflict.reservation())) {
+      if (needsResultOf(conflict.reservation(), history)) {
         throw conflict;
       }
       return action.run(gateway.engine().beforeReservation(context));
     }
   }
 
-  @Override
-  public void accept(R value, @Nullable Throwable failure) {
+  /// An action that has started may have had effects, so only two failures allow another attempt.
+  private void finish(R value, @Nullable Throwable failure, History history, long startNanos) {
     counters().addBusySince(startNanos);
     if (failure == null) {
       result.complete(value);
     } else if (action.isQuery() && ReservationWait.causeOf(failure) != null) {
-      gateway.resume(this, failure);
-    } else if (forward() != null && LogErrors.isNoLeader(failure)) {
-      freshness = null; // the next leader may have a newer state
-      gateway.resume(this, failure);
+      attempt(history).rerouteLater(failure);
+    } else if (envelope.forward != null && LogErrors.isNoLeader(failure)) {
+      // Without the barrier, because the next leader may have a newer state.
+      attempt(history.withBarrier(null)).rerouteLater(failure);
     } else {
       Throwable cause = AsyncErrors.cause(failure);
       if (CallerLoad.isRefusal(cause)) {
         counters().countRefusal();
       }
-      result.completeExceptionally(cause);
+      fail(cause);
     }
   }
 
   @Override
-  void fail(RuntimeException failure) {
+  public void fail(Throwable failure) {
     result.completeExceptionally(failure);
   }
 }

@@ -1,30 +1,37 @@
 package org.consulkv.server.engine.gateway;
 
 import java.util.function.Consumer;
+import org.consulkv.server.engine.operation.Placement;
 
-/// The front end's part of a request that has passed the first stages of the [Gateway].
+/// The front end's part of a request in [Gateway#admit].
 ///
 /// Threading: called on the thread that started the request, or later on the executor of its
 /// [Envelope].
 public interface Admission {
-  /// Translates the request into operations, or answers it if it concerns only this agent. It may
-  /// be called again: after a denial, with a refreshed token, and after a [Postponement].
-  void admitted();
+  /// The agents to which the request may be sent unparsed. Its operations can send it further.
+  Placement placement();
+
+  /// Translates the request into operations and runs them, or answers it if it concerns only this
+  /// agent. If it throws a denial, it may be called again with a refreshed token, so it must check
+  /// permissions before it has an effect.
+  void admitted(Admitted admitted);
 
   /// Receives the refusal of a stage, or the exception of [#admitted].
   void fail(Throwable failure);
 
-  static Admission of(Runnable admitted, Consumer<Throwable> refused) {
-    return new Admission() {
+  static Admission of(Placement placement, Consumer<Admitted> then, Consumer<Throwable> refused) {
+    record Callbacks(Placement placement, Consumer<Admitted> then, Consumer<Throwable> refused)
+        implements Admission {
       @Override
-      public void admitted() {
-        admitted.run();
+      public void admitted(Admitted admitted) {
+        then.accept(admitted);
       }
 
       @Override
       public void fail(Throwable failure) {
         refused.accept(failure);
       }
-    };
+    }
+    return new Callbacks(placement, then, refused);
   }
 }

@@ -2,16 +2,28 @@ package org.consulkv.server.engine.gateway;
 
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.RequestLimit.Kind;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.load.TokenLimiter;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
 
-/// The stage of the [Gateway] that counts each request once, and enforces the limit of its token.
+/// The stages of the [Gateway] that count each request once, and enforce the limits of the server
+/// and of its token.
 ///
 /// Threading: thread-safe.
-public record CallerMeter(CallerLoad load, TokenLimiter limiter) {
+public record CallerMeter(RequestLimit requests, CallerLoad load, TokenLimiter limiter) {
+  /// @throws ApiException if the request exceeds the limit of the server
+  void limit(Envelope envelope, ReplicaStatus replica) {
+    if (envelope.limitName != null) {
+      Kind write = replica.leads() ? Kind.LEADER_WRITE : Kind.WRITE;
+      requests.admit(
+          envelope.isWrite ? write : Kind.READ, envelope.limitName, envelope.address.name());
+    }
+  }
+
   /// @throws ApiException if the caller exceeds the limit of its token
   void admit(Envelope envelope, Operation operation, Context context) {
     if (envelope.isCountedElsewhere) {

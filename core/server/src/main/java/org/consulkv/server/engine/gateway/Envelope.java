@@ -15,8 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The part of a request that is the same for all operations: its sender, its datacenter, its audit
-/// event and the way to forward it. All operations of a request share one envelope, which records
-/// the stages that need not be repeated.
+/// event and the way to forward it. The front end sets these before it passes the envelope to the
+/// gateway, and never afterwards.
+///
+/// The envelope is also the receipt of its request. The gateway notes on it the caller, the
+/// freshness of the last result, and the counters to which the request was charged.
 ///
 /// Threading: used by one stage at a time. Stages that have waited continue on its executor.
 public final class Envelope {
@@ -27,13 +30,13 @@ public final class Envelope {
   final Executor executor;
   AuditTrail audit = AuditTrail.NONE;
   String datacenter = "";
-  Consumer<Caller> guard = _ -> {};
+  private Consumer<Caller> guard = _ -> {};
   @Nullable Forward forward;
 
   /// Set if the secret does not decide who acts.
   @Nullable Caller known;
 
-  /// Null if the request is exempt from the limit of requests, or has been counted.
+  /// Null if the request is exempt from the limit of requests.
   @Nullable String limitName;
 
   boolean isWrite;
@@ -41,15 +44,7 @@ public final class Envelope {
   /// Whether another envelope counts the request for its caller.
   boolean isCountedElsewhere;
 
-  /// Also set when the request was sent to the leader, and has come back. It concerns only reads,
-  /// because those also come back if the leader cannot be reached.
-  boolean staysHere;
-
-  boolean hasRefreshedToken;
-  @Nullable Caller caller;
-
-  /// Whether nothing has been awaited since `caller` was authenticated.
-  boolean isCallerCurrent;
+  private @Nullable Caller caller;
 
   /// Those of the caller; null until the request has been counted.
   CallerLoad.@Nullable Counters counters;
@@ -108,7 +103,7 @@ public final class Envelope {
     return this;
   }
 
-  /// Subjects the request to the [RequestLimit].
+  /// Subjects each admission of this envelope to the [RequestLimit]; see [#further].
   public Envelope limitedAs(String name, boolean write) {
     limitName = name;
     isWrite = write;
@@ -132,15 +127,21 @@ public final class Envelope {
   ///   exist
   public Envelope ignoringToken(boolean ignores) {
     known = ignores ? Caller.unauthenticated(audit).from(address) : null;
-    isCallerCurrent = false;
+
     return this;
   }
 
-  /// Keeps further reads from being sent to the leader, because a part of the response has come
-  /// from this server.
-  public Envelope stayingHere() {
-    staysHere = true;
-    return this;
+  /// A copy for admitting the same request again. It is not counted a second time.
+  public Envelope further() {
+    Envelope copy =
+        of(secret, address, executor).auditedBy(audit).addressedTo(datacenter).guardedBy(guard);
+    copy.forward = forward;
+    copy.known = known;
+    copy.isWrite = isWrite;
+    copy.isCountedElsewhere = isCountedElsewhere;
+    copy.caller = caller;
+    copy.counters = counters;
+    return copy;
   }
 
   /// The caller as of the last authentication; null before the first.
@@ -158,8 +159,12 @@ public final class Envelope {
     return freshness;
   }
 
+  /// Resolves the caller's present permissions, and applies the guard.
   Caller authenticate(TokenSource tokens) {
-    return tokens.authenticate(secret, audit, address);
+    Caller found = known != null ? known.current() : tokens.authenticate(secret, audit, address);
+    caller = found;
+    guard.accept(found);
+    return found;
   }
 
   void execute(Runnable stage) {

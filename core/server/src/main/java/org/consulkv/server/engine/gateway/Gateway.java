@@ -1,178 +1,194 @@
 package org.consulkv.server.engine.gateway;
 
+import static org.consulkv.server.engine.gateway.History.Event.TOKEN_REFRESHED;
+
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.LogException;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.LogErrors;
-import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.gateway.Routing.Destination;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.log.ReadBarrier;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Engine;
+import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
-import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Reservation;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the requests of all front ends through the same stages, in the same order: see [#serve]. A
-/// client agent has only the stages up to the authentication.
+/// Takes the requests of all front ends through the same stages, in two steps:
 ///
-/// Threading: thread-safe. No method blocks.
+/// ```
+/// admit(envelope)            audit, limit, route, authenticate
+/// run(admitted, operation)   route, validate, authorize, barrier, run or wait, filter
+/// ```
+///
+/// The first step needs nothing of the body, so a request that another agent answers is forwarded
+/// unparsed. Its result, [Admitted], is the only way into the second step. A front end parses the
+/// request between the two, and may run several operations for it. One that has its operation
+/// already calls `execute` or `read`, which take both steps. A client agent runs no operations: it
+/// forwards them.
+///
+/// **Waiting.** No stage blocks. A stage that needs a token from another server, a leader or the
+/// barrier ends the attempt, and the request starts again at [#start] when the wait is over. So it
+/// never continues with a token, a permission or a leader that it has seen before a wait, and no
+/// stage needs code for resuming. In return, the stages between [#start] and the operation itself
+/// must have no effect. The audit event and the limit precede [#start], and so are passed once.
+///
+/// **Retries.** An attempt knows its predecessors only from an immutable [History]. Errors are
+/// exceptions, and [Attempt#recover] is the one place that decides whether another attempt may
+/// succeed.
+///
+/// Threading: thread-safe. No method blocks. The attempts of one request never overlap.
 public final class Gateway {
-  private final TokenSource tokens;
-  private final RequestLimit limit;
-  private final Routing routing;
+  final TokenSource tokens;
+  final Routing routing;
 
   /// Null on a client agent.
   private final @Nullable Engine engine;
 
   /// Null on a client agent.
-  private final @Nullable CallerMeter meter;
+  final @Nullable CallerMeter meter;
 
   private Gateway(
-      TokenSource tokens,
-      RequestLimit limit,
-      Routing routing,
-      @Nullable CallerMeter meter,
-      @Nullable Engine engine) {
+      TokenSource tokens, Routing routing, @Nullable CallerMeter meter, @Nullable Engine engine) {
     this.meter = meter;
     this.tokens = tokens;
-    this.limit = limit;
+
     this.routing = routing;
     this.engine = engine;
   }
 
   /// @param primary the primary datacenter; empty if it is this one
   public static Gateway ofServer(
-      String datacenter,
-      String primary,
-      TokenSource tokens,
-      RequestLimit limit,
-      CallerMeter meter,
-      Engine engine) {
-    return new Gateway(
-        tokens, limit, new Routing(datacenter, primary, engine.reads()), meter, engine);
+      String datacenter, String primary, TokenSource tokens, CallerMeter meter, Engine engine) {
+    return new Gateway(tokens, new Routing(datacenter, primary, engine.reads()), meter, engine);
   }
 
   public static Gateway ofClientAgent(String datacenter, TokenSource tokens) {
-    return new Gateway(tokens, RequestLimit.NONE, new Routing(datacenter, "", null), null, null);
+    return new Gateway(tokens, new Routing(datacenter, "", null), null, null);
   }
 
   /// The same gateway for a front end that accepts further tokens.
   public Gateway with(TokenSource otherTokens) {
-    return new Gateway(otherTokens, limit, routing, meter, engine);
+    return new Gateway(otherTokens, routing, meter, engine);
   }
 
-  /// Takes a request through the stages. One that returns false has forwarded the request, or waits
-  /// for something. After a wait the request starts again, so it never continues with a token, a
-  /// permission or a leader that it has seen before.
-  void serve(Request request) {
-    try {
-      if (request.cancelled || !audit(request)) {
-        return;
-      }
-      limit(request.envelope);
-      if (!routing.route(request, this) || !authenticate(request)) {
-        return;
-      }
-      switch (request) {
-        case Request.Untranslated untranslated -> untranslated.translate();
-        case Request.Translated translated -> {
-          Context context = validate(translated);
-          Objects.requireNonNull(meter).admit(request.envelope, translated.operation, context);
-          if (!awaitStoredData(translated, context)
-              || !routing.routeToPrimary(translated, context)) {
-            return;
-          }
-          context.caller().require(translated.operation.permission(context));
-          if (barrier(translated)) {
-            translated.run(context); // a read may wait for a change, and its result is filtered
-          }
-        }
-      }
-    } catch (Postponement postponed) {
-      resumeAfter(request, postponed.work);
-    } catch (RuntimeException failure) {
-      if (!(failure instanceof ApiException error && refreshesToken(request, error))) {
-        fail(request, failure);
-      }
+  /// The first step. Calls the admission if this agent answers the request, and neither of its
+  /// callbacks if the request is forwarded.
+  public void admit(Envelope envelope, Admission admission) {
+    CompletableFuture<Void> audited = envelope.audit.start();
+    if (audited.state() != Future.State.SUCCESS) {
+      new Attempt(this, envelope, admission, History.NONE)
+          .after(audited, () -> admit(envelope, admission));
+      return;
     }
+    try {
+      if (meter != null) {
+        meter.limit(envelope, engine().reads());
+      }
+    } catch (RuntimeException refused) {
+      new Attempt(this, envelope, admission, History.NONE).rerouteOrFail(refused);
+      return;
+    }
+    start(envelope, admission, History.NONE);
   }
 
-  /// Runs the stages up to the authentication. A front end asks for this if it must know the caller
-  /// before it parses a request, or if the request has no operation.
-  ///
-  /// @param placement where the request may be sent unparsed. Its operations have the last word
-  public void admit(Envelope envelope, Placement placement, Admission admission) {
-    envelope.hasRefreshedToken = false;
-    serve(new Request.Untranslated(envelope, placement, admission));
+  /// The first step for a call that stays on this agent.
+  public CompletableFuture<Admitted> admit(Envelope envelope) {
+    var result = new CompletableFuture<Admitted>();
+    admit(envelope, Admission.of(Placement.AGENT, result::complete, result::completeExceptionally));
+    return result;
   }
 
-  /// Runs an action.
+  /// Completes with the caller of a call that has no operation.
+  public CompletableFuture<Caller> authenticate(Envelope envelope) {
+    return admit(envelope).thenApply(Admitted::caller);
+  }
+
+  /// Routes and authenticates a request again after work of its front end, such as the decoding of
+  /// a large body. If the work fails, so does the request.
+  public void admitAfter(CompletableFuture<?> work, Admitted before, Admission admission) {
+    new Attempt(this, before.envelope(), admission, before.history).repeatAfter(work);
+  }
+
+  /// The second step for an action.
   ///
+  /// @param options apply if the action [is a query][Operation#isQuery]
   /// @return may complete on a thread of the log, which must not be blocked. It never completes if
   ///   another agent answers the request
+  public <R extends @Nullable Object> CompletableFuture<R> run(
+      Admitted admitted, Action<R> action, QueryOptions options) {
+    var request = new ActionRequest<>(this, admitted.envelope(), action, options);
+    run(admitted, request);
+    return request.result;
+  }
+
+  /// The second step for a read, at once or as a blocking query. Equal reads with equal encoders
+  /// and permissions share their evaluation and their encoded result.
+  public <T, R> void run(
+      Admitted admitted,
+      Read<T> read,
+      QueryOptions options,
+      ResultEncoder<T, R> encoder,
+      Reader<R> reader) {
+    run(admitted, new ReadRequest<>(this, admitted.envelope(), read, options, encoder, reader));
+  }
+
+  /// The second step for a read whose result is not encoded.
+  ///
+  /// @return never completes if another agent answers the request
+  public <T> CompletableFuture<Indexed<T>> run(
+      Admitted admitted, Read<T> read, QueryOptions options) {
+    var reader = new FutureReader<T>();
+    run(admitted, read, options, ResultEncoder.none(), reader);
+    return reader.future;
+  }
+
+  /// Both steps for an action.
   public <R extends @Nullable Object> CompletableFuture<R> execute(
       Envelope envelope, Action<R> action) {
     return execute(envelope, action, QueryOptions.DEFAULT);
   }
 
-  /// As [#execute(Envelope, Action)], for an action that [is a query][Operation#isQuery].
+  /// Both steps; see [#run(Admitted, Action, QueryOptions)].
   public <R extends @Nullable Object> CompletableFuture<R> execute(
       Envelope envelope, Action<R> action, QueryOptions options) {
     var request = new ActionRequest<>(this, envelope, action, options);
-    serve(request);
+    admit(envelope, request);
     return request.result;
   }
 
-  /// Runs a read, at once or as a blocking query. Equal reads with equal encoders and permissions
-  /// share their evaluation and their encoded result.
+  /// Both steps; see [#run(Admitted, Read, QueryOptions, ResultEncoder, Reader)].
   public <T, R> void read(
       Envelope envelope,
       Read<T> read,
       QueryOptions options,
       ResultEncoder<T, R> encoder,
       Reader<R> reader) {
-    serve(new ReadRequest<>(this, envelope, read, options, encoder, reader));
+    admit(envelope, new ReadRequest<>(this, envelope, read, options, encoder, reader));
   }
 
-  /// Runs a read whose result is not encoded.
+  /// Both steps for a read whose result is not encoded.
   ///
   /// @return never completes if another agent answers the request. Cancelling it ends the wait of a
   ///   blocking query; cancelling a future that depends on it does not
   public <T> CompletableFuture<Indexed<T>> read(
       Envelope envelope, Read<T> read, QueryOptions options) {
-    var result = new FutureReader<T>();
-    var request = new ReadRequest<>(this, envelope, read, options, ResultEncoder.none(), result);
-    serve(request);
-    if (!result.future.isDone()) {
+    var reader = new FutureReader<T>();
+    var request = new ReadRequest<>(this, envelope, read, options, ResultEncoder.none(), reader);
+    admit(envelope, request);
+    if (!reader.future.isDone()) {
       // Otherwise a caller could queue any amount of work by cancelling reads at the barrier.
-      var _ = result.future.whenComplete((_, _) -> request.cancelled = true);
+      var _ = reader.future.whenComplete((_, _) -> request.cancelled = true);
     }
-    return result.future;
-  }
-
-  /// Completes with the caller of a call that has no operation.
-  public CompletableFuture<Caller> authenticate(Envelope envelope) {
-    var result = new CompletableFuture<Caller>();
-    admit(
-        envelope,
-        Placement.AGENT,
-        Admission.of(
-            () -> result.complete(Objects.requireNonNull(envelope.caller)),
-            result::completeExceptionally));
-    return result;
+    return reader.future;
   }
 
   /// Returns the caller of a query that would pass all stages up to the barrier without a wait;
@@ -201,159 +217,100 @@ public final class Gateway {
     return routing.leavesDatacenter(named, forward);
   }
 
-  private boolean audit(Request request) {
-    return await(request, request.envelope.audit.start());
-  }
-
-  private void limit(Envelope envelope) {
-    String name = envelope.limitName;
-    if (name != null && engine != null) {
-      envelope.limitName = null;
-      RequestLimit.Kind write =
-          engine.reads().leads() ? RequestLimit.Kind.LEADER_WRITE : RequestLimit.Kind.WRITE;
-      limit.admit(envelope.isWrite ? write : RequestLimit.Kind.READ, name, envelope.address.name());
-    }
-  }
-
-  private boolean authenticate(Request request) {
-    Envelope envelope = request.envelope;
-    if (envelope.isCallerCurrent) {
-      return true;
-    }
-    Caller known = envelope.known;
-    if (known == null && envelope.forward == null && !envelope.hasRefreshedToken) {
-      // The calls of agents get no refresh after a denial: see refreshesToken.
-      envelope.hasRefreshedToken = true;
-      if (!await(request, tokens.load(envelope.secret))) {
-        return false;
-      }
-    }
-    Caller caller = known != null ? known.current() : envelope.authenticate(tokens);
-    envelope.caller = caller;
-    envelope.guard.accept(caller);
-    return true;
-  }
-
-  private Context validate(Request.Translated request) {
-    request.envelope.audit.concerns(request.operation::resources);
-    request.operation.validate();
-    return engine()
-        .context(
-            Objects.requireNonNull(request.envelope.caller),
-            request.envelope.secret,
-            request.operation);
-  }
-
-  /// An early barrier, for an action whose permission or datacenter depends on stored data.
-  private boolean awaitStoredData(Request.Translated request, Context context) {
-    return request.freshness != null
-        || !(request.operation instanceof Action<?> action && action.needsCurrentState(context))
-        || passBarrier(request, QueryOptions.DEFAULT);
-  }
-
-  private boolean barrier(Request.Translated request) {
-    return request.freshness != null
-        || !request.operation.isQuery()
-        || passBarrier(request, request.options);
-  }
-
-  private boolean passBarrier(Request.Translated request, QueryOptions options) {
-    CompletableFuture<Freshness> passed =
-        engine().reads().barrier(options, request.envelope.callerId());
-    if (passed.state() != Future.State.SUCCESS) {
-      return await(request, passed.thenAccept(request::passed));
-    }
-    request.passed(passed.resultNow());
-    if (request.operation instanceof Read<?>) {
-      return true;
-    }
-    serve(request); // an action runs on the state in which it was authorized
-    return false;
-  }
-
-  /// Returns true if the future has succeeded. Otherwise the request starts again when it has.
-  private boolean await(Request request, CompletableFuture<?> future) {
-    if (future.state() == Future.State.SUCCESS) {
-      return true;
-    }
-    resumeAfter(request, future);
-    return false;
-  }
-
-  private void resumeAfter(Request request, CompletableFuture<?> future) {
-    request.hasWaited = true;
-    AsyncErrors.whenDone(future, (_, failure) -> resume(request, failure));
-  }
-
-  /// Continues a request on its executor.
-  void resume(Request request, @Nullable Throwable failure) {
-    request.envelope.execute(() -> {
-      if (failure == null) {
-        serve(request);
-      } else {
-        Throwable cause = AsyncErrors.cause(failure);
-        fail(
-            request,
-            cause instanceof RuntimeException known && !(cause instanceof LogException)
-                ? known
-                : LogErrors.translate(cause));
-      }
-    });
-  }
-
-  /// Reports a failure without effect, unless a later or another leader, or the end of a
-  /// reservation, may help.
-  private void fail(Request request, RuntimeException failure) {
-    Reservation reservation = ReservationWait.causeOf(failure);
-    if (reservation != null) {
-      resumeAfter(request, ReservationWait.start(reservation, engine().timers()));
+  /// Begins an attempt, with the stages of the first step that are repeated: route and
+  /// authenticate.
+  ///
+  /// A token may be newer than this agent's knowledge of it. A client's request is tried at once,
+  /// and [Attempt#recover] refreshes its token after a denial. The call of an agent, which has no
+  /// [Forward], gets no such refresh, so its token is loaded first.
+  void start(Envelope envelope, Admission admission, History history) {
+    if (admission instanceof Request request && request.cancelled) {
       return;
     }
-    if (failure instanceof ApiException error && routing.reroutes(request, error, this)) {
-      return;
+    try {
+      Destination destination = routing.choose(envelope, admission.placement(), history);
+      if (destination != Destination.HERE) {
+        new Attempt(this, envelope, admission, history).sendTo(destination);
+        return;
+      }
+      if (envelope.known == null && envelope.forward == null && !history.has(TOKEN_REFRESHED)) {
+        CompletableFuture<Void> loaded = tokens.load(envelope.secret);
+        if (loaded.state() != Future.State.SUCCESS) {
+          new Attempt(this, envelope, admission, history.with(TOKEN_REFRESHED)).repeatAfter(loaded);
+          return;
+        }
+      }
+      admission.admitted(new Admitted(envelope, envelope.authenticate(tokens), history));
+    } catch (RuntimeException failure) {
+      new Attempt(this, envelope, admission, history).recover(failure);
     }
-    if (PermissionDeniedException.isDenial(failure)
-        && !(failure instanceof PermissionDeniedException)) {
-      request.envelope.audit.denied(); // the Caller has reported a missing permission
-    }
-    if (meter != null) {
-      meter.failed(request.envelope, failure);
-    }
-    request.fail(routing.unlessUnconfirmed(request, failure));
   }
 
-  /// A token may be newer than this agent's knowledge of it. The call of an agent waits for that
-  /// only if it would wait at the barrier anyway.
-  private boolean refreshesToken(Request request, ApiException error) {
+  /// The front end may have waited since the admission, so the token may have changed.
+  private void run(Admitted admitted, Request request) {
+    if (admitted.caller().isCurrent()) {
+      runOperation(request, admitted.caller(), admitted.history.inherited());
+    } else {
+      request.attempt(admitted.history.inherited()).repeat();
+    }
+  }
+
+  /// The stages of the second step, for a caller that has just been authenticated.
+  ///
+  /// The request is routed again, because its operation may need another server than its front end
+  /// assumed.
+  ///
+  /// A query passes the barrier after its authorization, so that a caller without permission causes
+  /// no round of the leader. A read then continues if it did not have to wait, because it takes its
+  /// own snapshot. An action runs on the snapshot in which it was authorized, so it starts again to
+  /// get one from after the barrier. An action whose permission or datacenter depends on stored
+  /// data passes the barrier first.
+  void runOperation(Request request, Caller caller, History before) {
     Envelope envelope = request.envelope;
-    boolean isDenial = error.kind() == ErrorKind.FORBIDDEN;
-    if (envelope.forward == null) {
-      return isDenial
-          && request instanceof Request.Translated query
-          && query.freshness == null
-          && query.operation.isQuery()
-          && query.options.consistency() != Consistency.STALE
-          && repeatsAfter(
-              query,
-              engine()
-                  .reads()
-                  .barrier(query.options, envelope.callerId())
-                  .thenAccept(query::passed));
+    Operation operation = request.operation();
+    History history = before;
+    try {
+      Destination destination = routing.choose(envelope, operation.placement(), history);
+      if (destination != Destination.HERE) {
+        request.attempt(history).sendTo(destination);
+        return;
+      }
+      routing.requireLocal(envelope);
+
+      envelope.audit.concerns(operation::resources);
+      operation.validate();
+      Context context = engine().context(caller, envelope.secret, operation);
+      Objects.requireNonNull(meter).admit(envelope, operation, context);
+
+      if (history.barrier() == null
+          && operation instanceof Action<?> action
+          && action.needsCurrentState(context)) {
+        request.attempt(history).repeatAfterBarrier(barrier(envelope, QueryOptions.DEFAULT));
+        return;
+      }
+      if (routing.needsPrimary(request, context, history)) {
+        request.attempt(history).sendTo(Destination.PRIMARY);
+        return;
+      }
+      caller.require(operation.permission(context));
+
+      if (history.barrier() == null && operation.isQuery()) {
+        CompletableFuture<Freshness> barrier = barrier(envelope, request.options);
+        if (barrier.state() != Future.State.SUCCESS || operation instanceof Action<?>) {
+          request.attempt(history).repeatAfterBarrier(barrier);
+          return;
+        }
+        history = history.withBarrier(barrier.resultNow());
+      }
+      envelope.freshness = Objects.requireNonNullElse(history.barrier(), envelope.freshness);
+      request.execute(context, history);
+    } catch (RuntimeException failure) {
+      request.attempt(history).recover(failure);
     }
-    if (envelope.hasRefreshedToken || !(isDenial || routing.asksOthersAboutToken(request, error))) {
-      return false;
-    }
-    envelope.hasRefreshedToken = true;
-    return tokens
-        .refresh(envelope.secret)
-        .filter(refreshed -> repeatsAfter(request, refreshed.handle((_, _) -> true)))
-        .isPresent();
   }
 
-  private boolean repeatsAfter(Request request, CompletableFuture<?> future) {
-    request.envelope.audit.retried();
-    AsyncErrors.whenDone(future, (_, failure) -> resume(request, failure));
-    return true;
+  CompletableFuture<Freshness> barrier(Envelope envelope, QueryOptions options) {
+    return engine().reads().barrier(options, envelope.callerId());
   }
 
   Engine engine() {

@@ -1,5 +1,8 @@
 package org.consulkv.server.engine.gateway;
 
+import static org.consulkv.server.engine.gateway.History.Event.ANSWERS_NOW;
+import static org.consulkv.server.engine.gateway.History.Event.PARKED;
+
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -8,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.BlockingQuery;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
@@ -18,6 +22,7 @@ import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Engine;
+import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -32,15 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// long, or after a change if it is a blocking query.
 ///
 /// Threading: as its [Envelope].
-final class ReadRequest<T, R> extends Request.Translated {
-  private final Gateway gateway;
+final class ReadRequest<T, R> extends Request {
   private final Read<T> read;
   private final ResultEncoder<T, R> encoder;
   private final Reader<R> reader;
-  private boolean blocks;
-
-  /// The index of the reservation for which the read has to wait if it needs its rows, or 0.
-  private long reservedIndex;
 
   ReadRequest(
       Gateway gateway,
@@ -49,43 +49,43 @@ final class ReadRequest<T, R> extends Request.Translated {
       QueryOptions options,
       ResultEncoder<T, R> encoder,
       Reader<R> reader) {
-    super(envelope, read, options);
-    this.gateway = gateway;
+    super(gateway, envelope, options);
     this.read = read;
     this.encoder = encoder;
     this.reader = reader;
-    blocks = options.blocks();
   }
 
   @Override
-  void run(Context context) {
-    long startNanos = counters().nowNanos();
-    start(context);
-    counters().addBusySince(startNanos);
+  Operation operation() {
+    return read;
   }
 
-  private void start(Context context) {
+  @Override
+  void execute(Context context, History history) {
+    long startNanos = counters().nowNanos();
     Engine engine = gateway.engine();
     Reservation reservation = engine.reads().uncheckedSnapshot().reservation();
-    reservedIndex = reservation != null && needsResultOf(reservation) ? reservation.index() : 0;
+    // The reservation for which the read has to wait if it needs its rows.
+    long reservedIndex =
+        reservation != null && needsResultOf(reservation, history) ? reservation.index() : 0;
     BlockingQuery<R> query = engine.query(context.caller(), read, encoder, reservedIndex);
-    if (blocks) {
-      var wait = new Wait<>(this, context.caller());
-      wait.start(engine.blocking().ask(query, options.queryBytes(), options.index(), wait), this);
-      return;
-    }
-    Indexed<R> result = QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
+    Freshness freshness = Objects.requireNonNull(history.barrier());
+    boolean blocks = options.blocks() && !history.has(ANSWERS_NOW);
+    Indexed<R> result =
+        blocks ? null : QueryEvaluator.ifShort(() -> evaluate(query, QueryLength.SHORT));
     if (result != null) {
-      reader.answer(result, Objects.requireNonNull(freshness));
+      reader.answer(result, freshness);
     } else {
-      var wait = new Wait<>(this, context.caller());
+      var wait = new Wait<>(this, context.caller(), freshness, blocks, reservedIndex != 0);
+      BlockingQueries queries = engine.blocking();
+      long bytes = options.queryBytes();
       wait.start(
-          engine
-              .blocking()
-              .evaluator()
-              .later(options.queryBytes(), () -> evaluate(query, QueryLength.LONG), wait),
+          blocks
+              ? queries.ask(query, bytes, options.index(), wait)
+              : queries.evaluator().later(bytes, () -> evaluate(query, QueryLength.LONG), wait),
           this);
     }
+    counters().addBusySince(startNanos);
   }
 
   private Indexed<R> evaluate(BlockingQuery<R> query, QueryLength length) {
@@ -97,17 +97,9 @@ final class ReadRequest<T, R> extends Request.Translated {
             query, version, () -> QueryEvaluator.evaluate(query, snapshot, WatchSet.NONE, length));
   }
 
-  /// Answers at once with what the caller may read now, or with the reason why it may not.
-  private void repeat() {
-    blocks = false;
-    mayBeForwarded = false;
-    envelope.hasRefreshedToken = false;
-    gateway.serve(this);
-  }
-
   @Override
-  void fail(RuntimeException failure) {
-    reader.fail(failure);
+  public void fail(Throwable failure) {
+    reader.fail(Attempt.unwrap(failure));
   }
 
   /// Waits for a result, which it passes on only if the caller's permissions are still the same.
@@ -135,17 +127,23 @@ final class ReadRequest<T, R> extends Request.Translated {
     private final long startNanos;
     private boolean isCounted;
 
-    Wait(ReadRequest<?, R> request, Caller caller) {
+    /// @param isReserved whether the result may have to wait for a reservation
+    Wait(
+        ReadRequest<?, R> request,
+        Caller caller,
+        Freshness freshness,
+        boolean blocks,
+        boolean isReserved) {
       counters = request.counters();
-      blocks = request.blocks;
+      this.blocks = blocks;
       startNanos = blocks ? 0 : counters.nowNanos();
       reader = request.reader;
       id = caller.id();
       executor = request.envelope.executor;
-      freshness = Objects.requireNonNull(request.freshness);
+      this.freshness = freshness;
       boolean isAclDisabled =
           caller.accessor().isEmpty() && caller.authorizer().equals(Authorizer.UNRESTRICTED);
-      this.request = isAclDisabled && request.reservedIndex == 0 ? null : request;
+      this.request = isAclDisabled && !isReserved ? null : request;
       this.caller = isAclDisabled ? null : caller;
     }
 
@@ -160,9 +158,9 @@ final class ReadRequest<T, R> extends Request.Translated {
           counters.addWaiting(1);
         }
         long nanos = of.options.waitNanos();
-        if (of.blocks && executor instanceof ScheduledExecutorService loop) {
+        if (blocks && executor instanceof ScheduledExecutorService loop) {
           timer = loop.schedule(this, nanos, TimeUnit.NANOSECONDS); // saves a change of threads
-        } else if (of.blocks) {
+        } else if (blocks) {
           otherTimer =
               of.gateway
                   .engine()
@@ -171,8 +169,8 @@ final class ReadRequest<T, R> extends Request.Translated {
         }
       }
       reader.waiting(this);
-      if (of.blocks && caller != null) {
-        keep(TokenWatch.start(of.envelope, this::repeat));
+      if (blocks && caller != null) {
+        keep(TokenWatch.start(of.envelope, caller, this::repeat));
       }
     }
 
@@ -204,11 +202,19 @@ final class ReadRequest<T, R> extends Request.Translated {
       return first;
     }
 
+    /// Answers at once with what the caller may read now, or with the reason why it may not.
     private void repeat() {
       if (end()) {
         query.cancel();
-        Objects.requireNonNull(request).repeat();
+        Objects.requireNonNull(request).attempt(history().with(ANSWERS_NOW)).repeat();
       }
+    }
+
+    /// The history of an attempt after this wait. The token may be refreshed once more, because the
+    /// wait may have been long.
+    private History history() {
+      History parked = History.NONE.with(PARKED).withBarrier(freshness);
+      return blocks ? parked : parked.with(ANSWERS_NOW);
     }
 
     @Override
@@ -226,8 +232,7 @@ final class ReadRequest<T, R> extends Request.Translated {
         return;
       }
       if (request != null && ReservationWait.causeOf(failure) != null) {
-        request.mayBeForwarded = false;
-        request.gateway.resume(request, failure);
+        request.attempt(history()).rerouteLater(failure);
         return;
       }
       if (CallerLoad.isRefusal(failure)) {

@@ -8,90 +8,52 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.state.Reservation;
-import org.jspecify.annotations.Nullable;
 
-/// One passage through the stages of the [Gateway].
+/// An operation on its way through the [Gateway]. It is its own [Admission], so that starting it
+/// again takes it through both steps.
 ///
 /// Threading: as its [Envelope].
-abstract sealed class Request {
+abstract sealed class Request implements Admission permits ActionRequest, ReadRequest {
+  final Gateway gateway;
   final Envelope envelope;
-  final Placement placement;
+  final QueryOptions options;
 
-  /// False once the front end has been waiting for the answer of this server.
-  boolean mayBeForwarded = true;
-
-  /// Whether it was sent to the leader, and runs here after all.
-  boolean hasComeBack;
-
-  boolean hasWaited;
+  /// Set when the front end no longer wants the result. Read before each attempt.
   volatile boolean cancelled;
 
-  Request(Envelope envelope, Placement placement) {
+  Request(Gateway gateway, Envelope envelope, QueryOptions options) {
+    this.gateway = gateway;
     this.envelope = envelope;
-    this.placement = placement;
+    this.options = options;
   }
 
-  final @Nullable Forward forward() {
-    return mayBeForwarded ? envelope.forward : null;
+  abstract Operation operation();
+
+  /// The last stage: runs the operation, and passes its result to the front end.
+  abstract void execute(Context context, History history);
+
+  @Override
+  public final Placement placement() {
+    return operation().placement();
   }
 
-  abstract void fail(RuntimeException failure);
-
-  /// A request that its front end has not translated yet.
-  static final class Untranslated extends Request {
-    private final Admission admission;
-
-    Untranslated(Envelope envelope, Placement placement, Admission admission) {
-      super(envelope, placement);
-      this.admission = admission;
-    }
-
-    void translate() {
-      envelope.isCallerCurrent = true;
-      try {
-        admission.admitted();
-      } finally {
-        envelope.isCallerCurrent = false;
-      }
-    }
-
-    @Override
-    void fail(RuntimeException failure) {
-      admission.fail(failure);
-    }
+  @Override
+  public final void admitted(Admitted admitted) {
+    gateway.runOperation(this, admitted.caller(), admitted.history);
   }
 
-  /// A request that has an operation.
-  abstract static non-sealed class Translated extends Request {
-    final Operation operation;
-    final QueryOptions options;
+  final Attempt attempt(History history) {
+    return new Attempt(gateway, envelope, this, history);
+  }
 
-    /// Null until the request has passed the barrier.
-    @Nullable Freshness freshness;
+  /// Whether the state before a reservation is too old for this query. Another server may have
+  /// shown the result of its command already.
+  final boolean needsResultOf(Reservation reservation, History history) {
+    return history.barrier() == Freshness.CURRENT || options.minIndex() >= reservation.index();
+  }
 
-    Translated(Envelope envelope, Operation operation, QueryOptions options) {
-      super(envelope, operation.placement());
-      this.operation = operation;
-      this.options = options;
-    }
-
-    final void passed(Freshness barrier) {
-      freshness = barrier;
-      envelope.freshness = barrier;
-    }
-
-    /// Whether the state before a reservation is too old for this query. Another server may have
-    /// shown the result of its command already.
-    final boolean needsResultOf(Reservation reservation) {
-      return freshness == Freshness.CURRENT || options.minIndex() >= reservation.index();
-    }
-
-    /// Those of the caller, once the request has been counted.
-    final CallerLoad.Counters counters() {
-      return Objects.requireNonNull(envelope.counters);
-    }
-
-    /// The last stage.
-    abstract void run(Context context);
+  /// Those of the caller, once the request has been counted.
+  final CallerLoad.Counters counters() {
+    return Objects.requireNonNull(envelope.counters);
   }
 }

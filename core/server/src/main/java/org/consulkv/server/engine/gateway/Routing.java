@@ -1,5 +1,9 @@
 package org.consulkv.server.engine.gateway;
 
+import static org.consulkv.server.engine.gateway.History.Event.PARKED;
+import static org.consulkv.server.engine.gateway.History.Event.READ_HERE;
+import static org.consulkv.server.engine.gateway.History.Event.RETURNED;
+
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
@@ -10,89 +14,113 @@ import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the agent that answers a request: this one, a server, the leader, or another datacenter.
+/// Chooses the agent that answers a request. It only decides: the [Gateway] sends the request.
 ///
-/// Threading: immutable, so thread-safe.
-final class Routing {
-  private final String datacenter;
-  private final String primary;
+/// @param primary the primary datacenter; empty if it is this one
+/// @param replica null on a client agent
+record Routing(String datacenter, String primary, @Nullable ReplicaStatus replica) {
+  /// Each destination except `HERE` is a method of [Forward].
+  enum Destination {
+    HERE,
 
-  /// Null on a client agent.
-  private final @Nullable ReplicaStatus replica;
+    /// Any server, for a request on a client agent.
+    SERVER,
 
-  Routing(String datacenter, String primary, @Nullable ReplicaStatus replica) {
-    this.datacenter = datacenter;
-    this.primary = primary;
-    this.replica = replica;
+    /// The datacenter that the request names.
+    DATACENTER,
+
+    PRIMARY,
+    LEADER,
+
+    /// The leader if it answers at the first attempt; otherwise this degraded server.
+    LEADER_IF_REACHABLE,
+
+    /// The leader, for a read that this server has failed to answer.
+    LEADER_FOR_READ,
+
+    /// The leader that there is after a pause.
+    NEXT_LEADER
   }
 
-  /// Returns true if this agent answers the request; otherwise it has been forwarded.
+  /// Chooses where an attempt runs. A request for an unknown datacenter stays here if it could be
+  /// forwarded, so that a malformed request is reported first; see [#requireLocal].
   ///
   /// @throws ApiException if it can neither run here nor be forwarded
-  boolean route(Request request, Gateway gateway) {
-    Envelope envelope = request.envelope;
-    Placement placement = request.placement;
-    Forward forward = request.forward();
+  Destination choose(Envelope envelope, Placement placement, History history) {
+    Forward forward = envelope.forward;
     if (placement == Placement.AGENT || (placement == Placement.DATACENTER && isLocal(envelope))) {
-      return true;
+      return Destination.HERE;
     }
-    if (forward == null) {
+    if (forward == null || history.has(PARKED)) {
       requireLocal(envelope);
-      if (placement == Placement.HEALTHY_SERVER
-          && envelope.forward == null
+      if (forward == null
+          && placement == Placement.HEALTHY_SERVER
           && replica != null
           && replica.needsOtherServer()) {
         throw replica.refusal();
       }
-      return true;
+      return Destination.HERE;
     }
     if (replica == null) {
-      forward.toServer();
-      return false;
+      return Destination.SERVER;
     }
     if (!isLocal(envelope)) {
-      if (forward.knows(envelope.datacenter)) {
-        forward.toDatacenter(envelope.datacenter);
-        return false;
-      }
-      if (request instanceof Request.Translated) {
-        requireLocal(envelope);
-      }
-      return true; // a malformed request is reported first
+      return forward.knows(envelope.datacenter) ? Destination.DATACENTER : Destination.HERE;
     }
-
-    if (request.hasComeBack) {
-      return true;
+    if (placement == Placement.HEALTHY_SERVER
+        && !history.has(READ_HERE)
+        && replica.prefersLeader()) {
+      return Destination.LEADER_IF_REACHABLE;
     }
-    if (placement == Placement.HEALTHY_SERVER && !envelope.staysHere && replica.prefersLeader()) {
-      forward.readFromLeader(false, comeBack(request, gateway));
-      return false;
-    }
-    if (placement == Placement.LEADER && !replica.leads()) {
-      if (!usesOtherServer(request, forward, replica, gateway)) {
-        forward.toLeader(comeBack(request, gateway));
-      }
-      return false;
-    }
-    return true;
+    return placement == Placement.LEADER && !history.has(RETURNED) && !replica.leads()
+        ? Destination.LEADER
+        : Destination.HERE;
   }
 
-  /// A server without a valid state may know no leader only because it is no member yet, and
-  /// another one can answer stale reads even without a leader.
-  private static boolean usesOtherServer(
-      Request request, Forward forward, ReplicaStatus replica, Gateway gateway) {
-    return !replica.hasValidState()
-        && !replica.contact().knownLeader()
-        && forward.toOtherServer(() -> gateway.serve(request));
+  /// Chooses where a request goes that has failed without effect. Only the lack of a leader or of a
+  /// usable state is a reason to send it on; otherwise the result is `HERE`, and the failure
+  /// stands.
+  Destination afterFailure(Attempt failed, RuntimeException failure) {
+    Admission request = failed.admission();
+    boolean lacksLeader =
+        failure instanceof ApiException error && error.kind() == ErrorKind.NO_LEADER;
+    if (!lacksLeader || !mayForward(failed.envelope(), failed.history()) || replica == null) {
+      return Destination.HERE;
+    }
+    if (request.placement() == Placement.LEADER) {
+      return Destination.NEXT_LEADER;
+    }
+    // A query that needs no state may run anywhere, but still fails at the barrier.
+    boolean isRead =
+        request.placement() == Placement.HEALTHY_SERVER
+            || (request instanceof Request query && query.operation().isQuery());
+    boolean isUnusable = failure instanceof UnusableStateException || replica.prefersLeader();
+    return isRead && isUnusable && !replica.leads()
+        ? Destination.LEADER_FOR_READ
+        : Destination.HERE;
+  }
+
+  /// Whether the primary datacenter must run an operation. Without a [Forward] it runs here, and
+  /// refuses what this datacenter must not do.
+  boolean needsPrimary(Request request, Context context, History history) {
+    return mayForward(request.envelope, history)
+        && !primary.isEmpty()
+        && request.operation().belongsToPrimary(context);
+  }
+
+  /// Whether any other server should be asked instead of the leader. A server without a valid state
+  /// may know no leader only because it is no member yet, and another one can answer stale reads
+  /// even without a leader.
+  boolean isIsolated() {
+    return replica != null && !replica.hasValidState() && !replica.contact().knownLeader();
   }
 
   /// Replaces a denial by a server that no leader has confirmed since its start. Its state may be
   /// from before the token or its policy, and agents would take the denial for a revocation.
   ///
   /// A missing permission for the agent's own endpoints stands, because no cache depends on it.
-  RuntimeException unlessUnconfirmed(Request request, RuntimeException failure) {
-    boolean needsState =
-        request.placement == Placement.HEALTHY_SERVER || request.placement == Placement.LEADER;
+  RuntimeException unlessUnconfirmed(Placement placement, RuntimeException failure) {
+    boolean needsState = placement == Placement.HEALTHY_SERVER || placement == Placement.LEADER;
     boolean needsConfirmation =
         failure instanceof UnknownTokenException
             || (PermissionDeniedException.isDenial(failure) && needsState);
@@ -101,53 +129,11 @@ final class Routing {
         : failure;
   }
 
-  /// As [#route], for operations on data that the primary datacenter owns. Without a [Forward] they
-  /// run here, and refuse what this datacenter must not do.
-  boolean routeToPrimary(Request.Translated request, Context context) {
-    Forward forward = request.forward();
-    if (forward == null || primary.isEmpty() || !request.operation.belongsToPrimary(context)) {
-      return true;
-    }
-    forward.toPrimary(primary);
-    return false;
-  }
-
-  /// Repeats a request that has failed for lack of a leader, or sends a read that this server
-  /// cannot answer to the leader. Returns false if neither is possible.
-  boolean reroutes(Request request, ApiException error, Gateway gateway) {
-    Forward forward = request.forward();
-    if (error.kind() != ErrorKind.NO_LEADER || forward == null || replica == null) {
-      return false;
-    }
-    if (request.placement == Placement.LEADER) {
-      return forward.retry(comeBack(request, gateway));
-    }
-    // A query that needs no state may run anywhere, but still fails at the barrier.
-    boolean isQuery = request instanceof Request.Translated query && query.operation.isQuery();
-    if ((request.placement == Placement.HEALTHY_SERVER || isQuery)
-        && (error instanceof UnusableStateException || replica.prefersLeader())
-        && !replica.leads()) {
-      if (!usesOtherServer(request, forward, replica, gateway)) {
-        forward.readFromLeader(true, comeBack(request, gateway));
-      }
-      return true;
-    }
-    return false;
-  }
-
-  /// Whether this sick server may be able to answer after it has asked others about the token.
-  boolean asksOthersAboutToken(Request request, ApiException error) {
-    return error instanceof UnusableStateException
+  /// Whether this degraded server may be able to answer after it has asked others about the token.
+  boolean lacksOnlyToken(Placement placement, RuntimeException failure) {
+    return failure instanceof UnusableStateException
         && replica != null
-        && (request.placement != Placement.HEALTHY_SERVER || replica.hasValidState());
-  }
-
-  private static Runnable comeBack(Request request, Gateway gateway) {
-    return () -> {
-      request.hasComeBack = true;
-      request.envelope.staysHere = true;
-      gateway.serve(request);
-    };
+        && (placement != Placement.HEALTHY_SERVER || replica.hasValidState());
   }
 
   boolean leavesDatacenter(String named, Forward forward) {
@@ -160,6 +146,10 @@ final class Routing {
     if (!isLocal(envelope)) {
       throw new ApiException(ErrorKind.REFUSED, "No path to datacenter");
     }
+  }
+
+  private static boolean mayForward(Envelope envelope, History history) {
+    return envelope.forward != null && !history.has(PARKED);
   }
 
   private boolean isLocal(Envelope envelope) {

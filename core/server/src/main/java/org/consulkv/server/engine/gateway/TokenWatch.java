@@ -1,6 +1,5 @@
 package org.consulkv.server.engine.gateway;
 
-import java.util.Objects;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.radix.Watch;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +24,11 @@ public final class TokenWatch {
   }
 
   /// @param onChange runs at most once, on the executor of the envelope
-  public static TokenWatch start(Envelope envelope, Runnable onChange) {
-    Caller caller = Objects.requireNonNull(envelope.caller, "the request is not authenticated");
+  public static TokenWatch start(Admitted request, Runnable onChange) {
+    return start(request.envelope(), request.caller(), onChange);
+  }
+
+  static TokenWatch start(Envelope envelope, Caller caller, Runnable onChange) {
     var watch = new TokenWatch(envelope, caller, onChange);
     watch.follow(caller);
     return watch;

@@ -73,6 +73,17 @@ public final class Caller {
     }
   }
 
+  /// Whether the token is still resolved as it was. Like [#isResolvedAs], it is cheap, and may be
+  /// false without a change.
+  @SuppressWarnings("ReferenceEquality") // resolved tokens are cached until a change
+  public boolean isCurrent() {
+    try {
+      return resolver.get() == token;
+    } catch (ApiException _) {
+      return false; // the next authentication reports the reason
+    }
+  }
+
   /// The same caller at an address, which identifies it unless it has a token of its own.
   public Caller from(CallerId address) {
     return new Caller(token, resolver, audit, address);

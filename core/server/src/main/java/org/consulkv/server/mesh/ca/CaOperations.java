@@ -7,7 +7,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Admitted;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
@@ -31,14 +31,14 @@ public final class CaOperations {
 
   /// Completes when the authority exists, which the reads of it need. The leader creates a missing
   /// one.
-  public static CompletableFuture<?> whenCreated(Gateway gateway, Envelope envelope) {
+  public static CompletableFuture<?> whenCreated(Gateway gateway, Admitted request) {
     return gateway
-        .read(envelope, new Stored(), QueryOptions.STALE)
+        .run(request, new Stored(), QueryOptions.STALE)
         .thenCompose(stored ->
             stored
                 .value()
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> gateway.execute(envelope, new GetOrCreate())));
+                .orElseGet(() -> gateway.run(request, new GetOrCreate(), QueryOptions.DEFAULT)));
   }
 
   /// The public part of the authority; empty if there is none yet.

@@ -7,15 +7,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.server.ClusterContext;
+import org.consulkv.server.Server;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.discovery.removal.RemovalBrake.Group;
+import org.consulkv.server.engine.gateway.CallerMeter;
 import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.gateway.RequestLimit;
+import org.consulkv.server.engine.load.TokenLimiter;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Capabilities;
+import org.consulkv.server.engine.operation.Engine;
+import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 
 class RemovalOperationsTest {
@@ -73,8 +83,29 @@ class RemovalOperationsTest {
     node.time.advance(Duration.ofSeconds(2));
   }
 
+  /// Runs the action with the [Removals] of this test, which count on its thread.
   private <R> R run(Caller caller, Action<R> action) {
-    return node.server.gateway().execute(Envelope.of(caller, Runnable::run), action).join();
+    Server server = node.server;
+    var limiter = new TokenLimiter(node.store::snapshot, node.time);
+    var engine =
+        new Engine(
+            node.store,
+            server.writes(),
+            server.reads(),
+            new ProbePermissions(ClusterContext.none(server.config()).pool()),
+            server.config().acl(),
+            server.config().thresholds(),
+            () -> "",
+            node.time,
+            new SeededRandomSource(1),
+            server.blockingQueries(),
+            node.time,
+            limiter,
+            new Capabilities().provide(Removals.class, removals));
+    var meter = new CallerMeter(RequestLimit.NONE, server.load(), limiter);
+    return Gateway.ofServer("dc1", "", server.tokens(), meter, engine)
+        .execute(Envelope.of(caller, Runnable::run), action)
+        .join();
   }
 
   private List<String> held(Caller caller, String... services) {

@@ -159,6 +159,22 @@ class GatewayTest {
   }
 
   @Test
+  void runsNoOperationWithPermissionsFromBeforeAWaitOfTheFrontEnd() {
+    var token = new AtomicReference<>(token("a/", Access.WRITE));
+    Admitted admitted =
+        gateway.admit(Envelope.of(Caller.of(token::get, audit), Runnable::run)).join();
+    assertThat(gateway.run(admitted, new Touch("a/1", false), QueryOptions.DEFAULT))
+        .isCompletedWithValue("a/1");
+
+    token.set(token("b/", Access.WRITE));
+
+    assertThat(gateway.run(admitted, new Touch("a/2", false), QueryOptions.DEFAULT).exceptionNow())
+        .isInstanceOf(PermissionDeniedException.class);
+    assertThat(gateway.run(admitted, new Touch("b/1", false), QueryOptions.DEFAULT))
+        .isCompletedWithValue("b/1");
+  }
+
+  @Test
   void authorizesAPostponedRequestAgain() {
     var token = new AtomicReference<>(token("a/", Access.WRITE));
     var work = new CompletableFuture<Boolean>();
@@ -187,18 +203,17 @@ class GatewayTest {
 
   private CompletableFuture<Boolean> postponeUntil(CompletableFuture<Boolean> work, Caller caller) {
     var answer = new CompletableFuture<Boolean>();
-    Runnable endpoint =
-        () -> {
-          if (!work.isDone()) {
-            throw new Postponement(work);
-          }
-          answer.complete(true);
-        };
-    gateway.admit(
-        Envelope.of(caller, Runnable::run)
-            .guardedBy(current -> current.require(Permission.of(Access.WRITE, Key.of("a/1")))),
-        Placement.AGENT,
-        Admission.of(endpoint, answer::completeExceptionally));
+    Admitted admitted =
+        gateway
+            .admit(
+                Envelope.of(caller, Runnable::run)
+                    .guardedBy(
+                        current -> current.require(Permission.of(Access.WRITE, Key.of("a/1")))))
+            .join();
+    gateway.admitAfter(
+        work,
+        admitted,
+        Admission.of(Placement.AGENT, _ -> answer.complete(true), answer::completeExceptionally));
     return answer;
   }
 
@@ -396,9 +411,9 @@ class GatewayTest {
 
     gateway.admit(
         envelope,
-        Placement.HEALTHY_SERVER,
         Admission.of(
-            () -> results.add(gateway.execute(envelope, health)),
+            Placement.HEALTHY_SERVER,
+            admitted -> results.add(gateway.run(admitted, health, QueryOptions.DEFAULT)),
             failure -> results.add(CompletableFuture.failedFuture(failure))));
     node.log.health().set(ServerCondition.HEALTHY);
     forward.comeBack.run();

@@ -1,0 +1,147 @@
+package org.consulkv.server.engine.gateway;
+
+import static org.consulkv.server.engine.gateway.History.Event.READ_HERE;
+import static org.consulkv.server.engine.gateway.History.Event.RETURNED;
+import static org.consulkv.server.engine.gateway.History.Event.TOKEN_REFRESHED;
+import static org.consulkv.server.engine.gateway.History.Event.WAITED;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.LogException;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.gateway.Routing.Destination;
+import org.consulkv.server.engine.log.Consistency;
+import org.consulkv.server.engine.log.Freshness;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.state.Reservation;
+
+/// A pass through the [Gateway] that has ended before its result, and what follows it: the request
+/// is forwarded, starts again after a wait, or fails. A request that is answered at once needs
+/// none.
+record Attempt(Gateway gateway, Envelope envelope, Admission admission, History history) {
+  /// Decides what follows an error of a stage. Nothing has been changed yet, so the request may be
+  /// repeated. The first remedy that applies is used:
+  ///
+  /// 1. A denied query of an agent passes the barrier, if it would have had to anyway. This server
+  ///    may not have applied the token or its policy yet.
+  /// 2. For a client's request, the token is refreshed once: after a denial, or if a degraded
+  ///    server must ask others about it.
+  /// 3. The remedies of [#rerouteOrFail].
+  void recover(RuntimeException failure) {
+    boolean isDenial = failure instanceof ApiException error && error.kind() == ErrorKind.FORBIDDEN;
+    if (isDenial
+        && envelope.forward == null
+        && history.barrier() == null
+        && admission instanceof Request query
+        && query.operation().isQuery()
+        && query.options.consistency() != Consistency.STALE) {
+      envelope.audit.retried();
+      repeatAfterBarrier(gateway.barrier(envelope, query.options));
+      return;
+    }
+    boolean needsToken = isDenial || gateway.routing.lacksOnlyToken(admission.placement(), failure);
+    boolean mayRefresh = needsToken && envelope.forward != null && !history.has(TOKEN_REFRESHED);
+    var refresh = mayRefresh ? gateway.tokens.refresh(envelope.secret).orElse(null) : null;
+    if (refresh == null) {
+      rerouteOrFail(failure);
+    } else {
+      envelope.audit.retried();
+      // If the refresh fails, the next attempt reports the error of the request itself.
+      with(history.with(TOKEN_REFRESHED)).repeatAfter(refresh.exceptionally(_ -> null));
+    }
+  }
+
+  /// Waits for the end of a reservation that is in the way, or sends the request to a server that
+  /// has a leader and a usable state. Reports any other failure to the front end.
+  void rerouteOrFail(RuntimeException failure) {
+    Reservation reservation = ReservationWait.causeOf(failure);
+    Destination next = gateway.routing.afterFailure(this, failure);
+    if (reservation != null) {
+      repeatAfter(ReservationWait.start(reservation, gateway.engine().timers()));
+    } else if (next == Destination.LEADER_FOR_READ) {
+      sendTo(next);
+    } else if (next == Destination.HERE || !forward().retry(this::comeBack)) {
+      fail(failure);
+    }
+  }
+
+  private void fail(RuntimeException failure) {
+    if (PermissionDeniedException.isDenial(failure)
+        && !(failure instanceof PermissionDeniedException)) {
+      envelope.audit.denied(); // the Caller has reported a missing permission
+    }
+    if (gateway.meter != null) {
+      gateway.meter.failed(envelope, failure);
+    }
+    admission.fail(gateway.routing.unlessUnconfirmed(admission.placement(), failure));
+  }
+
+  void sendTo(Destination to) {
+    boolean isForLeader = to == Destination.LEADER || to == Destination.LEADER_FOR_READ;
+    if (isForLeader && gateway.routing.isIsolated() && forward().toOtherServer(this::repeat)) {
+      return;
+    }
+    switch (to) {
+      case SERVER -> forward().toServer();
+      case DATACENTER -> forward().toDatacenter(envelope.datacenter);
+      case PRIMARY -> forward().toPrimary(gateway.routing.primary());
+      case LEADER -> forward().toLeader(this::comeBack);
+      case LEADER_IF_REACHABLE -> forward().readFromLeader(false, this::comeBack);
+      case LEADER_FOR_READ -> forward().readFromLeader(true, this::comeBack);
+      case HERE, NEXT_LEADER -> throw new IllegalArgumentException("cannot send to " + to);
+    }
+  }
+
+  /// Runs a request that was sent to the leader here after all.
+  private void comeBack() {
+    with(history.with(RETURNED).with(READ_HERE)).repeat();
+  }
+
+  void repeatAfterBarrier(CompletableFuture<Freshness> barrier) {
+    if (barrier.state() == Future.State.SUCCESS) {
+      with(history.withBarrier(barrier.resultNow())).repeat();
+    } else {
+      after(barrier, () -> with(history.with(WAITED).withBarrier(barrier.resultNow())).repeat());
+    }
+  }
+
+  void repeatAfter(CompletableFuture<?> wait) {
+    after(wait, with(history.with(WAITED))::repeat);
+  }
+
+  void repeat() {
+    gateway.start(envelope, admission, history);
+  }
+
+  /// Continues on the executor of the request when a wait has succeeded.
+  void after(CompletableFuture<?> wait, Runnable next) {
+    AsyncErrors.whenDone(
+        wait,
+        (_, failure) ->
+            envelope.execute(failure == null ? next : () -> rerouteOrFail(unwrap(failure))));
+  }
+
+  /// As [#rerouteOrFail], for a failure on another thread.
+  void rerouteLater(Throwable failure) {
+    envelope.execute(() -> rerouteOrFail(unwrap(failure)));
+  }
+
+  static RuntimeException unwrap(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof RuntimeException known && !(cause instanceof LogException)
+        ? known
+        : LogErrors.translate(cause);
+  }
+
+  private Attempt with(History next) {
+    return new Attempt(gateway, envelope, admission, next);
+  }
+
+  private Forward forward() {
+    return Objects.requireNonNull(envelope.forward);
+  }
+}

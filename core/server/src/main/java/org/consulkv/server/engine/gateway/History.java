@@ -1,0 +1,65 @@
+package org.consulkv.server.engine.gateway;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.consulkv.server.engine.log.Freshness;
+import org.jspecify.annotations.Nullable;
+
+/// The earlier attempts of a request, as far as its next attempt must know them. The first attempt
+/// has [#NONE]; whatever starts a request again passes a new value. Each remedy is recorded here
+/// and tried once, so no request repeats forever.
+///
+/// @param barrier the result of the read barrier; null until the request has passed it
+record History(Set<Event> events, @Nullable Freshness barrier) {
+  static final History NONE = new History(Set.of(), null);
+
+  /// Saves an allocation in each read that has not waited.
+  private static final List<History> ONLY_BARRIER =
+      Stream.of(Freshness.values()).map(passed -> new History(Set.of(), passed)).toList();
+
+  enum Event {
+    /// The request has waited, and so has left the thread that its front end chose.
+    WAITED,
+
+    /// Other servers were asked about its token. A further denial is final.
+    TOKEN_REFRESHED,
+
+    /// It was sent to the leader and came back. It is not sent there again until it has failed.
+    RETURNED,
+
+    /// A read of the request came back because the leader could not be reached, or was answered
+    /// here. Further reads run here too, even if this server is degraded.
+    READ_HERE,
+
+    /// Its front end has been waiting for the answer of this server, and cannot forward it any
+    /// more.
+    PARKED,
+
+    /// It waits for no change any more, as after a change of its caller's permissions.
+    ANSWERS_NOW
+  }
+
+  boolean has(Event event) {
+    return events.contains(event);
+  }
+
+  History with(Event event) {
+    Set<Event> all = EnumSet.of(event);
+    all.addAll(events);
+    return new History(all, barrier);
+  }
+
+  History withBarrier(@Nullable Freshness passed) {
+    return events.isEmpty() && passed != null
+        ? ONLY_BARRIER.get(passed.ordinal())
+        : new History(events, passed);
+  }
+
+  /// The part that an operation inherits from the admission of its request.
+  History inherited() {
+    History token = has(Event.TOKEN_REFRESHED) ? NONE.with(Event.TOKEN_REFRESHED) : NONE;
+    return has(Event.READ_HERE) ? token.with(Event.READ_HERE) : token;
+  }
+}
