@@ -96,7 +96,8 @@ class RollingUpgradeTest {
       returning.terminate();
       returning.change(returning.settings().running(older));
       returning.launch();
-      assertThat(returning.servesOrEnds()).as("the old release serves").isFalse();
+      // Until it has read its log, it forwards requests to the other servers.
+      assertThat(returning.awaitExit()).as("exit status of the older release").isNotZero();
       assertThat(returning.log()).contains("later release");
     }
   }

@@ -72,18 +72,12 @@ final class ChangeStream extends EventStream {
 
   @Override
   boolean isResult(Response reply) {
-    return reply.status() == 200 || reply.status() == 404;
+    return reply.status() == 200;
   }
 
   @Override
   void deliver(Response reply) {
-    String id = reply.headerValue(ChangePoll.LAST_ID);
-    if (id.isEmpty()) {
-      reply.release();
-      end(501, "the server's release does not support streams of changes");
-      return;
-    }
-    position = id;
+    position = reply.headerValue(ChangePoll.LAST_ID);
     wasCostly = !reply.headerValue(COSTLY).isEmpty();
     if (reply.isLong()) {
       transfer(reply, reply::writeBodyTo, this::proceed);

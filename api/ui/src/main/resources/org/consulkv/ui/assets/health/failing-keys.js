@@ -11,7 +11,6 @@ import { ANY_SERVER } from "./health.js";
 /** @typedef {{ Keys: KeyRow[], Critical: number, Warning: number, Passing: number, Next?: string }} KeySummary */
 
 /**
- * The data is null if the server is of release 1.0.
  * @param {import("../core/view.js").View} view
  * @returns {import("../core/live.js").Live<KeySummary>}
  */

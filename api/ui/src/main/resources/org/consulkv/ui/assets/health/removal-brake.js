@@ -9,7 +9,7 @@ import { number } from "../core/format.js";
 const NAMED_HOLDS = 5;
 
 /**
- * Shows nothing without a leader, which removes nothing either, or if that is of release 1.0.
+ * Shows nothing without a leader, which removes nothing either.
  * @param {import("../core/view.js").View} view
  */
 export function brakeNotice(view) {

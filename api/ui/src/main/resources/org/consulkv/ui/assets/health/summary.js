@@ -63,7 +63,6 @@ export function nodeCondition({ Own, Instances, Failures }) {
 function parse(text) {
   const summary = JSON.parse(text);
   const { Nodes, Services, Failures } = summary;
-  summary.NodeCount ??= Nodes.length; // servers of release 1.0.0 list all nodes
   /** @type {(positions: number[]) => Failure[]} */
   const failuresAt = (positions) => worstFirst(positions.map((at) => Failures[at]));
   for (const node of Nodes) {

@@ -9,7 +9,6 @@ import { ANY_SERVER } from "./health.js";
 const NAMED_REPORTS = 5;
 
 /**
- * Shows nothing if the server is of release 1.0.
  * @param {import("../core/view.js").View} view
  */
 export function thresholdNotice(view) {
