@@ -22,7 +22,7 @@ public record RunningMember(String address, boolean ofConsul, @Nullable Bytes st
 
   /// Whether it may have sent a request for this key in our protocol.
   public boolean mayHaveRequested(Bytes publicKey) {
-    return statementOf(publicKey).equals(statement);
+    return statement != null && statement.equals(statementOf(publicKey));
   }
 
   /// Whether it may have sent a request in Consul's protocol.

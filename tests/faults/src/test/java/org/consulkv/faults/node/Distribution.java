@@ -53,7 +53,7 @@ public record Distribution(Path executable, Map<String, String> environment, boo
   /// @param scratch receives the changed class, which precedes the jars on the class path
   public static Distribution withFirstStateVersion(Path scratch) {
     Path executable = current().program();
-    Path jar = executable.getParent().resolveSibling("lib/consul.jar");
+    Path jar = executable.resolveSibling("../lib/consul.jar").normalize();
     Path classes = scratch.resolve("first-state-version");
     String name = "org/consulkv/state/StateVersion.class";
     ClassTransform returnsOne =
