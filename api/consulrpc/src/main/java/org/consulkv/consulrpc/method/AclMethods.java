@@ -190,8 +190,8 @@ final class AclMethods {
   /// confirmed this server's state.
   private static CompletableFuture<Answer> readAfterRefresh(Call call, TokenReads.Own own) {
     return call.authenticate()
-        .handle((_, failure) -> readUnlessFailed(call, own, failure))
-        .thenCompose(answer -> answer);
+        .handle((_, failure) -> Optional.ofNullable(failure))
+        .thenCompose(failure -> readUnlessFailed(call, own, failure.orElse(null)));
   }
 
   /// A denial is no error here: the reply says that the token does not exist.

@@ -1,7 +1,10 @@
 package org.consulkv.server.engine.gateway;
 
+import static java.util.stream.Collectors.toMap;
+
 import java.util.EnumSet;
-import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.server.engine.log.Freshness;
@@ -16,8 +19,8 @@ record History(Set<Event> events, @Nullable Freshness barrier) {
   static final History NONE = new History(Set.of(), null);
 
   /// Saves an allocation in each read that has not waited.
-  private static final List<History> ONLY_BARRIER =
-      Stream.of(Freshness.values()).map(passed -> new History(Set.of(), passed)).toList();
+  private static final Map<Freshness, History> ONLY_BARRIER =
+      Stream.of(Freshness.values()).collect(toMap(it -> it, it -> new History(Set.of(), it)));
 
   enum Event {
     /// The request has waited, and so has left the thread that its front end chose.
@@ -53,7 +56,7 @@ record History(Set<Event> events, @Nullable Freshness barrier) {
 
   History withBarrier(@Nullable Freshness passed) {
     return events.isEmpty() && passed != null
-        ? ONLY_BARRIER.get(passed.ordinal())
+        ? Objects.requireNonNull(ONLY_BARRIER.get(passed))
         : new History(events, passed);
   }
 

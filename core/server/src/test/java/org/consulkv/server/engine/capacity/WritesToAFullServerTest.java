@@ -79,7 +79,7 @@ class WritesToAFullServerTest {
     source.put("restored", VALUE.repeat(10));
     var archive = new ByteArrayOutputStream();
     source.server.capability(SnapshotOperations.class).save().writeTo(archive);
-    var restore = one.server.capability(SnapshotOperations.class);
+
     Supplier<CompletableFuture<Void>> run =
         () ->
             one.run(
