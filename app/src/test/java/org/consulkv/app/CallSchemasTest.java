@@ -16,11 +16,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.node.keycheck.KeyCheckCalls;
+import org.consulkv.node.sync.CatalogCalls;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.codec.MessageCodec;
 import org.consulkv.testkit.records.RecordExtremes;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// such tests for the stored messages.
 class CallSchemasTest {
   private static final int OPTION_METHOD = 50001;
+  private static final int OPTION_UNWRAPPED = 50007;
 
   private static List<FileDescriptor> schemas() throws Exception {
     List<Path> modules;
@@ -64,17 +72,20 @@ class CallSchemasTest {
         .toList();
   }
 
+  /// The messages that have a record.
   static List<Arguments> messages() throws Exception {
     List<Arguments> messages = new ArrayList<>();
     for (FileDescriptor file : schemas()) {
       for (Descriptor message : file.getMessageTypes()) {
-        messages.add(Arguments.of(Named.of(message.getFullName(), message), codec(message)));
+        if (!message.getOptions().getUnknownFields().hasField(OPTION_UNWRAPPED)) {
+          messages.add(Arguments.of(Named.of(message.getFullName(), message), codec(message)));
+        }
       }
     }
     return messages;
   }
 
-  /// Finds the generated constant, such as `CatalogCalls.NODE_QUERY`.
+  /// Finds the generated constant, such as `CatalogCalls.VIEW_READ`.
   private static Object codec(Descriptor message) throws ReflectiveOperationException {
     FileDescriptor file = message.getFile();
     String name =
@@ -102,6 +113,25 @@ class CallSchemasTest {
       assertDescribed(parsed);
       assertThat(codec.decode(parsed.toByteArray())).as(value.getKey()).isEqualTo(value.getValue());
     }
+  }
+
+  @Test
+  void anUnwrappedMessageIsTheValueOfItsField() {
+    assertSurvives(
+        CatalogCalls.ALIAS,
+        List.of(
+            Optional.empty(),
+            Optional.of(List.of()),
+            Optional.of(List.of(Check.of("n", "c", "", "")))));
+    assertSurvives(CatalogCalls.ENTRY, List.of(false, true));
+    assertSurvives(KeyCheckCalls.FENCE, List.of(0L, Long.MAX_VALUE));
+    assertThat(CatalogCalls.CHANGE.decodeResponse(Bytes.EMPTY)).isNull();
+  }
+
+  private static <R> void assertSurvives(CallMethod<?, R> method, List<R> results) {
+    assertThat(results)
+        .map(it -> method.decodeResponse(method.encodeResponse(it)))
+        .isEqualTo(results);
   }
 
   private static void assertDescribed(Object value) {

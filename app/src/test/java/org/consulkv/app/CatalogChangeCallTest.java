@@ -9,13 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import org.consulkv.base.binary.Bytes;
+import org.consulkv.node.router.OperationsCodec;
 import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.state.Command;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.state.Snapshot;
-import org.consulkv.state.Stamp;
-import org.consulkv.state.catalog.CatalogCommand.Deregister;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
@@ -23,7 +22,6 @@ import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.store.CommandCodec;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +53,7 @@ class CatalogChangeCallTest {
         secured
             .token("node \"evil\" { policy = \"write\" } service \"own\" { policy = \"write\" }")
             .secret();
-    assertThat(send(CommandCodec.encode(service(OWN)))).isEmpty();
+    assertThat(send(service(OWN))).isEmpty();
   }
 
   @AfterAll
@@ -76,7 +74,7 @@ class CatalogChangeCallTest {
     return service(OWN.withMesh(new MeshSettings(false, proxy)));
   }
 
-  static Stream<Named<Command>> invalid() {
+  static Stream<Named<CatalogCommand>> invalid() {
     Node badId = new Node("x", "evil", "10.0.0.6", "dc1", null, null, 0, 0);
     return Stream.of(
         Named.of("check of another node", checks(List.of(Check.of("n", "protected", "", "")))),
@@ -91,17 +89,15 @@ class CatalogChangeCallTest {
             "too many tags",
             service(OWN.toBuilder().tags(Collections.nCopies(100_000, "")).build())),
         Named.of(
-            "too many checks", checks(Collections.nCopies(9_999, Check.of("evil", "c", "", "")))),
-        Named.of(
-            "stamp", new Command.Stamped(new Deregister("evil", "", ""), new Stamp(1, "x", null))));
+            "too many checks", checks(Collections.nCopies(9_999, Check.of("evil", "c", "", "")))));
   }
 
   @ParameterizedTest
   @MethodSource("invalid")
-  void refusesWhatTheHttpApiRefuses(Command command) {
+  void refusesWhatTheHttpApiRefuses(CatalogCommand command) {
     List<Object> before = catalog();
 
-    assertThat(send(CommandCodec.encode(command))).isNotEmpty();
+    assertThat(send(command)).isNotEmpty();
 
     assertThat(catalog()).isEqualTo(before);
   }
@@ -109,17 +105,10 @@ class CatalogChangeCallTest {
   /// The checks of a node have an empty service id, and would be removed with such a service.
   @Test
   void aServiceWithoutAnIdGetsItsName() {
-    assertThat(send(CommandCodec.encode(service(OWN.withId(""))))).isEmpty();
+    assertThat(send(service(OWN.withId("")))).isEmpty();
 
     assertThat(secured.server.reads().snapshot().rows(CatalogTables.SERVICES).toList())
         .noneMatch(service -> service.id().isEmpty());
-  }
-
-  @Test
-  void doesNotDecodeOtherKindsOfCommands() {
-    Bytes configEntry = Bytes.owning(new byte[] {1 << 3, 1, 3 << 3 | 2, 1, -1});
-
-    assertThat(send(configEntry)).contains("unexpected command kind");
   }
 
   private List<Object> catalog() {
@@ -133,12 +122,13 @@ class CatalogChangeCallTest {
   }
 
   /// Returns the reason of a refusal; empty if the change was made.
-  private String send(Bytes command) {
-    Bytes request =
-        CatalogCalls.CHANGE.encodeRequest(new CatalogCalls.CatalogChange(command, false, token, 0));
+  private String send(CatalogCommand command) {
     try {
-      var handler = secured.agent.agent.rpc().handler("catalog.change").orElseThrow();
-      return CatalogCalls.CHANGE.decodeResponse(handler.answer(request).join()).denial();
+      return OperationFrames.send(
+              secured.agent, CatalogCalls.CHANGE, new CatalogWrites.Change(command, true), token)
+          .failure()
+          .map(OperationsCodec.Failure::message)
+          .orElse("");
     } catch (RpcException | CompletionException e) {
       return String.valueOf(e.getMessage());
     }

@@ -29,6 +29,9 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcTls;
+import org.consulkv.server.discovery.fence.RenewFence;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.keyvalue.keycheck.MoveChecks;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -120,7 +123,14 @@ class NodeClaimsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"key-checks.assigned", "key-checks.report", "maintenance.redeem"})
+  @ValueSource(
+      strings = {
+        "key-checks.assigned",
+        "key-checks.report",
+        "key-checks.move",
+        "node.fence",
+        "maintenance.redeem"
+      })
   void callsOfAnAgentAreOnlyForItsOwnNode(String method) throws Exception {
     for (String caller : List.of("evil", "evil-of-consul")) {
       assertThat(callAs(caller, method, "web")).startsWith(DENIED);
@@ -211,16 +221,22 @@ class NodeClaimsTest {
     Bytes request =
         switch (method) {
           case "key-checks.assigned" ->
-              KeyCheckCalls.ASSIGNED.encodeRequest(
-                  new KeyCheckCalls.AssignmentQuery(node, -1, "", "root"));
+              OperationFrames.request(
+                  KeyCheckCalls.ASSIGNED, new KeyCheckOperations.Assigned(node, -1, ""), "root");
           case "key-checks.report" ->
-              KeyCheckCalls.REPORT.encodeRequest(
-                  new KeyCheckCalls.ResultBatch(node, List.of(), false, "root", 0, false, ""));
+              OperationFrames.request(
+                  KeyCheckCalls.REPORT, new KeyCheckOperations.Report(node, List.of()), "root");
+          case "key-checks.move" ->
+              OperationFrames.request(KeyCheckCalls.MOVE, new MoveChecks("former", node), "root");
+          case "node.fence" ->
+              OperationFrames.request(KeyCheckCalls.FENCE, new RenewFence(node), "root");
           default ->
               MaintenanceCalls.REDEEM.encodeRequest(
                   new MaintenanceCalls.Redemption(node, "ticket", false, "", false, false, "root"));
         };
-    return call(method, request, keys(caller));
+    String answer = call(method, request, keys(caller));
+    // A remote operation reports its denial in the reply.
+    return answer.substring(Math.max(0, answer.indexOf(DENIED)));
   }
 
   /// Returns `ok` and the response, or the error message.

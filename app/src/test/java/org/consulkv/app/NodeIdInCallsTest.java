@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.sync.CatalogCalls;
+import org.consulkv.server.discovery.catalog.AliasTarget;
+import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,8 +45,13 @@ class NodeIdInCallsTest {
   }
 
   private static Bytes call(SecuredServer secured, String method, String node, String token) {
-    Bytes request = CatalogCalls.NODE_QUERY.toBytes(new CatalogCalls.NodeQuery(node, "", 0, token));
-    var handler = secured.agent.agent.rpc().handler(method).orElseThrow();
-    return handler.answer(request).join();
+    var reply =
+        method.equals("catalog.view")
+            ? OperationFrames.send(
+                secured.agent, CatalogCalls.VIEW, new SyncReads.View(node), token)
+            : OperationFrames.send(
+                secured.agent, CatalogCalls.ALIAS, new AliasTarget(node, ""), token);
+    assertThat(reply.failure()).isEmpty();
+    return reply.result();
   }
 }

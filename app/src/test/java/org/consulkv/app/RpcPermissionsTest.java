@@ -2,7 +2,6 @@ package org.consulkv.app;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.consulkv.app.SecuredServer.READ_NODE;
 import static org.consulkv.app.SecuredServer.READ_SERVICE;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -16,14 +15,11 @@ import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.pki.Issuer;
@@ -35,17 +31,10 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.mesh.ca.ServiceAuthority;
 import org.consulkv.server.security.acl.TokenWrites;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
-import org.consulkv.state.catalog.Node;
 import org.consulkv.state.codec.MessageWriter;
 import org.consulkv.state.connect.ServiceCa;
-import org.consulkv.state.query.PreparedQuery;
-import org.consulkv.state.query.QueryCodec;
-import org.consulkv.state.query.QueryQueries;
-import org.consulkv.state.radix.WatchSet;
-import org.consulkv.state.store.CommandCodec;
+import org.consulkv.testkit.calls.OperationExample;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -84,22 +73,16 @@ class RpcPermissionsTest {
           "cluster.leave",
           "cluster.checksums",
           "cluster.identity",
-          "key-checks.server-assigned",
-          "key-checks.server-report",
           "consul.call",
           "consul.snapshot",
           "maintenance.server-redeem");
 
   private static final Set<String> FOR_ANY_TOKEN =
-      Set.of("connect.roots", "cluster.describe", "catalog.held");
+      Set.of("connect.roots", "connect.create", "cluster.describe", "catalog.held");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
   private static final String REFUSED = "refused: ";
-
-  /// Finds an encoded `Rule` with the resource `KEY`.
-  private static final Predicate<String> KEY_RULE =
-      Pattern.compile("(?s)\\x12.\\x08\\x05[\\x12\\x18]").asPredicate();
 
   /// 10.0.0.9 in a DNS record.
   private static final String ADDRESS = "\n\0\0\t";
@@ -145,9 +128,6 @@ class RpcPermissionsTest {
     String both = READ_NODE + READ_SERVICE;
     return switch (method) {
       case "api", "api.stream" -> new Call(READ_KEY, RpcPermissionsTest::http, "protected");
-      case "members.is-agent" ->
-          new Call(
-              "operator = \"write\"", secret -> message(1, secret, 2, "node1"), "\b\1"::equals);
       case "load.callers" ->
           new Call(
               "operator = \"read\"",
@@ -155,31 +135,6 @@ class RpcPermissionsTest {
               answer -> !answer.startsWith(REFUSED));
       case "vitals.examine" ->
           new Call("operator = \"read\"", secret -> message(1, secret), "ca.pem");
-      case "acl.resolve" -> new Call(READ_KEY, secret -> message(1, secret), KEY_RULE);
-      case "acl.global-token" ->
-          new Call(READ_KEY, secret -> message(1, secret, 2, "dc2"), KEY_RULE);
-      case "acl.changes" ->
-          new Call("acl = \"write\"", secret -> message(1, secret, 2, 1), "Master Token");
-      case "catalog.view", "catalog.alias" ->
-          new Call(both, secret -> checks(secret, 0), "protected");
-      case "catalog.entry" ->
-          new Call(both, secret -> checks(secret, 0), answer -> !answer.startsWith(REFUSED));
-      case "catalog.proxy-defaults" -> new Call(READ_SERVICE, secret -> checks(secret, 0), "web");
-      case "catalog.change" ->
-          new Call(
-              "node_prefix \"new\" { policy = \"write\" }",
-              RpcPermissionsTest::newNode,
-              String::isEmpty);
-      case "key-checks.assigned" ->
-          new Call(
-              "node \"n\" { policy = \"write\" }",
-              secret -> message(1, "n", 2, 1, 4, secret),
-              answer -> answer.startsWith("\b\1"));
-      case "key-checks.report" ->
-          new Call(
-              "node \"n\" { policy = \"write\" }",
-              secret -> message(1, "n", 4, secret),
-              String::isEmpty);
       case "maintenance.redeem" ->
           new Call(
               "node \"n\" { policy = \"write\" }",
@@ -192,34 +147,35 @@ class RpcPermissionsTest {
               both,
               secret -> message(1, message(1, 1, 2, "web"), 2, secret, 8, 1 << 20),
               "10.0.0.9");
-      case "query.execute" -> new Call(both, this::query, "10.0.0.9");
       case "auto-encrypt.sign" ->
           new Call(
               "node \"n\" { policy = \"write\" }",
               secret -> message(1, "n", 2, secret, 3, publicKey),
               answer -> !answer.startsWith(REFUSED));
-      case "config.changes" ->
-          new Call(
-              "service_prefix \"\" { policy = \"read\" }",
-              secret -> message(1, secret),
-              answer -> !answer.startsWith(REFUSED));
-      case "connect.sign" ->
-          new Call(
-              "service \"web\" { policy = \"write\" }",
-              secret -> message(1, secret, 2, "web", 3, publicKey),
-              "CERTIFICATE");
-      case "connect.sign-intermediate" ->
-          new Call(
-              "operator = \"write\"",
-              secret -> message(1, secret, 2, "ec", 3, publicKey),
-              "CERTIFICATE");
       case "takeover.report" ->
           new Call("operator = \"read\"", secret -> message(1, secret), "standby");
       case "takeover.retire" ->
           new Call("operator = \"write\"", secret -> message(1, secret), "only paused servers");
       case "keyring" -> new Call("keyring = \"read\"", RpcPermissionsTest::listKeys, GOSSIP_KEY);
-      default -> throw new AssertionError("add the permissions of " + method + " to this test");
+      default -> {
+        OperationExample example = example(method, "");
+        yield new Call(
+            example.rules(),
+            secret -> operation(method, secret),
+            answer -> OperationExample.hasResult(answer) && answer.contains(example.revealed()));
+      }
     };
+  }
+
+  private OperationExample example(String method, String secret) {
+    return OperationExample.of(
+            method, new OperationExample.Subjects(secret, "n", "web", "key", publicKey))
+        .orElseThrow(() -> new AssertionError("add " + method + " to OperationExample"));
+  }
+
+  private Bytes operation(String method, String secret) {
+    return Bytes.owning(
+        OperationExample.call(secret, example(method, secret).operation()).encode());
   }
 
   @TestFactory
@@ -252,7 +208,7 @@ class RpcPermissionsTest {
 
   @Test
   void theRootsArePublicAndOmitThePrivateKey() {
-    String answer = send("connect.roots", Bytes.EMPTY);
+    String answer = send("connect.create", Bytes.EMPTY) + send("connect.roots", Bytes.EMPTY);
     ServiceCa ca =
         secured
             .agent
@@ -268,11 +224,8 @@ class RpcPermissionsTest {
   }
 
   @Test
-  void anAgentMayDeregisterCriticalServicesWhateverItsToken() {
-    secured
-        .unprivileged()
-        .forEach((caller, secret) ->
-            assertThat(send("catalog.held", message(1, "web", 2, secret))).as(caller).isEmpty());
+  void anAgentWithoutATokenMayDeregisterCriticalServices() {
+    assertThat(send("catalog.held", operation("catalog.held", ""))).startsWith("\n\0");
   }
 
   private void check(String method, Call call) {
@@ -286,13 +239,13 @@ class RpcPermissionsTest {
                 SecuredServer.MANAGEMENT));
     (call.rules().matches(".*(write|operator).*") ? denied : permitted)
         .put("read-only", secured.token(SecuredServer.READ_ONLY).secret());
-    long nodes = secured.server.reads().snapshot().lastIndex(CatalogTables.NODES);
+    long services = secured.server.reads().snapshot().lastIndex(CatalogTables.SERVICES);
     denied.forEach((caller, secret) ->
         assertThat(send(method, call.request().apply(secret)))
             .as(caller)
             .matches(call.succeeded().negate()));
-    assertThat(CatalogQueries.nodes(secured.server.reads().snapshot(), WatchSet.NONE).value())
-        .noneMatch(node -> node.createIndex() > nodes);
+    assertThat(secured.server.reads().snapshot().lastIndex(CatalogTables.SERVICES))
+        .isEqualTo(services);
     permitted.forEach((caller, secret) ->
         assertThat(send(method, call.request().apply(secret)))
             .as(caller)
@@ -307,7 +260,7 @@ class RpcPermissionsTest {
     Bytes request =
         method.equals("dns.watch")
             ? message(1, question(token.secret()), 2, index)
-            : checks(token.secret(), index);
+            : Bytes.owning(example(method, "").blocking(token.secret(), index).encode());
     CompletableFuture<Bytes> waiting =
         secured.agent.agent.rpc().handler(method).orElseThrow().answer(request);
     assertThat(waiting).isNotDone();
@@ -317,7 +270,12 @@ class RpcPermissionsTest {
         .execute(Envelope.ofSystem(), new TokenWrites.Delete(token.accessor()))
         .join();
     secured.register(port);
-    assertThatThrownBy(waiting::get).hasCauseInstanceOf(RpcException.class);
+    assertThat(
+            waiting
+                .handle((reply, failure) -> failure == null ? reply.toUtf8() : failure.getMessage())
+                .join())
+        .contains("ACL not found")
+        .doesNotContain("protected", ADDRESS);
   }
 
   /// Returns the response with one character for each byte, or the refusal.
@@ -358,24 +316,6 @@ class RpcPermissionsTest {
 
   private static Bytes http(String secret) {
     return message(1, "GET", 2, "/v1/kv/key?raw&token=" + secret);
-  }
-
-  private static Bytes checks(String secret, long index) {
-    return message(1, "n", 2, "web", 3, index, 4, secret);
-  }
-
-  private static Bytes newNode(String secret) {
-    var node = new Node("", "new" + UUID.randomUUID(), "10.0.0.1", "dc1", null, null, 0, 0);
-    return message(
-        1,
-        CommandCodec.encode(new CatalogCommand.Register(node, false, Optional.empty(), List.of())),
-        3,
-        secret);
-  }
-
-  private Bytes query(String secret) {
-    PreparedQuery query = QueryQueries.named(secured.server.reads().snapshot(), "q").orElseThrow();
-    return message(1, QueryCodec.PREPARED_QUERY.toBytes(query), 4, secret);
   }
 
   private static Bytes question(String secret) {

@@ -10,7 +10,6 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.consulkv.dns.forward.DnsCalls;
 import org.consulkv.dns.message.ResponsePartsCodec;
@@ -26,7 +25,9 @@ import org.consulkv.node.diagnostics.DiagnosticsCalls;
 import org.consulkv.node.keycheck.KeyCheckCalls;
 import org.consulkv.node.load.LoadCalls;
 import org.consulkv.node.maintenance.MaintenanceCalls;
+import org.consulkv.node.query.InstanceCodec;
 import org.consulkv.node.query.QueryCalls;
+import org.consulkv.node.router.OperationsCodec;
 import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.node.takeover.ConsulCalls;
 import org.consulkv.node.takeover.TakeoverCalls;
@@ -34,7 +35,6 @@ import org.consulkv.node.tls.AutoEncryptCalls;
 import org.consulkv.state.Command;
 import org.consulkv.state.acl.AclCodec;
 import org.consulkv.state.catalog.CatalogCodec;
-import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.codec.MessageCodec;
 import org.consulkv.state.configentry.ConfigEntryCodec;
 import org.consulkv.state.connect.ServiceCaCodec;
@@ -72,6 +72,8 @@ public class CallsFuzzTest extends FuzzTarget {
           TakeoverCalls.class,
           DiagnosticsCalls.class,
           CallsCodec.class,
+          OperationsCodec.class,
+          InstanceCodec.class,
           ResponsePartsCodec.class,
           AclCodec.class,
           CatalogCodec.class,
@@ -107,9 +109,6 @@ public class CallsFuzzTest extends FuzzTarget {
       frames(named.content().shared());
     } else {
       attempt(IOException.class, () -> CommandCodec.read(named.content()));
-      attempt(
-          IOException.class,
-          () -> CommandCodec.readRequest(named.content(), Set.of(CatalogCommand.Register.class)));
     }
   }
 

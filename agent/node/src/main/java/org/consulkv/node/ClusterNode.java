@@ -11,9 +11,9 @@ import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.LastKnownConfig;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.node.acl.AclReplication;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
-import org.consulkv.node.acl.ReplicationRpc;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cache.CacheLimits;
 import org.consulkv.node.cluster.AgentNetwork;
@@ -26,30 +26,22 @@ import org.consulkv.node.diagnostics.Diagnostics;
 import org.consulkv.node.diagnostics.DiagnosticsCollector;
 import org.consulkv.node.diagnostics.ServerLinks;
 import org.consulkv.node.diagnostics.TokenProbe;
-import org.consulkv.node.fence.LeaderFences;
-import org.consulkv.node.keycheck.KeyCheckClient;
-import org.consulkv.node.keycheck.RemoteKeyCheckClient;
-import org.consulkv.node.keycheck.ServerKeyCheckClient;
+import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.load.ClusterLoad;
-import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.query.QueryFailover;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RemoteOperation;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.node.router.Router.RouterConfig;
 import org.consulkv.node.router.RpcRateLimiter;
-import org.consulkv.node.sync.CatalogClient;
-import org.consulkv.node.sync.CatalogRpcHandler;
-import org.consulkv.node.sync.RemoteCatalogClient;
-import org.consulkv.node.sync.RemoteCheckSource;
-import org.consulkv.node.sync.RemovalClient;
-import org.consulkv.node.sync.ServerCatalogClient;
+import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.node.takeover.ConsulAgentMonitor;
 import org.consulkv.node.takeover.ModeController;
 import org.consulkv.node.takeover.Takeover;
@@ -81,9 +73,6 @@ import org.jspecify.annotations.Nullable;
 /// @param claims empty for a client agent
 /// @param rpcMethods the methods for calls from other agents, which only call servers
 /// @param operations runs the operations that this agent starts by itself
-/// @param catalog accesses the catalog, locally or through a server
-/// @param aliases watches the checks of other nodes
-/// @param keyChecks gets the own checks of keys that this agent runs, and stores their results
 /// @param views empty for a server
 /// @param tokens the tokens that this agent uses for its own calls
 record ClusterNode(
@@ -94,9 +83,6 @@ record ClusterNode(
     RpcMethods rpcMethods,
     Router router,
     Cluster operations,
-    CatalogClient catalog,
-    CatalogCheckSource aliases,
-    KeyCheckClient.OfNode keyChecks,
     Optional<Views> views,
     ReloadableConfig reloadable,
     AgentTokens tokens)
@@ -153,26 +139,22 @@ record ClusterNode(
             metrics);
 
     var claims = new NodeClaims(server, node.servers(), cluster);
-    Cluster operations = operations(router, Optional.of(server), node.rpcMethods());
-    var fences = new LeaderFences(() -> server.status().term(), dependencies.randomSource());
-    var keyChecks = new ServerKeyCheckClient(server, router, claims::requireClientAgent, fences);
-    var catalog =
-        new ServerCatalogClient(
-            server, router, node.rpcMethods().audit(), tokens::agent, fences, keyChecks.writer());
-    server.tokens().connect(RemoteTokens.forSickServer(router));
-    new CatalogRpcHandler(server, catalog).addTo(node.rpcMethods());
-    RemovalClient.addMethod(node.rpcMethods(), server, router);
+    Cluster operations =
+        operations(
+            router,
+            Optional.of(server),
+            node.rpcMethods(),
+            (name, peer, audit) -> claims.requireClientAgent(peer, name, audit));
+    server.tokens().connect(RemoteTokens.forSickServer(operations));
     server.configureRemovalBrake(config.removalBrake());
     new ViewRpcHandler(server, node.rpcMethods().audit(), dependencies.timers(), CallWorkers::of)
         .addTo(node.rpcMethods());
-    keyChecks.addTo(node.rpcMethods());
+
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
 
-    ForceLeave.addMethod(node.rpcMethods(), server);
-    ReplicationRpc.start(
-        server, node.rpcMethods(), router, tokens, dependencies.clock(), dependencies.timers());
+    AclReplication.start(server, operations, tokens, dependencies.timers());
     server.failOverTo(QueryFailover.through(operations, cluster::datacenters));
     return new ClusterNode(
         node,
@@ -182,13 +164,6 @@ record ClusterNode(
         node.rpcMethods(),
         router,
         operations,
-        catalog,
-        CatalogCheckSource.of(
-            server,
-            new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
-            dependencies.timers(),
-            dependencies.randomSource()),
-        keyChecks,
         Optional.empty(),
         reloadable,
         tokens);
@@ -217,8 +192,7 @@ record ClusterNode(
         RpcRateLimiter.of(reloadable::limits, dependencies.clock(), metrics);
     Router router =
         router(config, dependencies, cluster, servers, rpc, Leadership.NONE, rateLimiter, metrics);
-    Cluster operations = operations(router, Optional.empty(), new RpcMethods());
-    var keyChecks = new RemoteKeyCheckClient(router, config.node().name(), tokens::agent);
+    Cluster operations = operations(router, Optional.empty(), new RpcMethods(), (_, _, _) -> {});
     return new ClusterNode(
         null,
         Optional.empty(),
@@ -227,9 +201,6 @@ record ClusterNode(
         new RpcMethods(),
         router,
         operations,
-        new RemoteCatalogClient(router, tokens::agent, keyChecks.writer()),
-        new RemoteCheckSource(router, dependencies.timers(), dependencies.randomSource()),
-        keyChecks,
         Optional.of(views(config, dependencies, Servers.of(router, cluster::size), metrics)),
         reloadable,
         tokens);
@@ -257,8 +228,16 @@ record ClusterNode(
     return views;
   }
 
-  private static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
+  private static Cluster operations(
+      Router router,
+      Optional<Server> server,
+      RpcMethods methods,
+      RemoteOperation.Guard<String> claims) {
     var operations = new Cluster(router, server, methods, CallWorkers::of);
+    operations.add(NodeCatalog.OPERATIONS);
+    operations.add(NodeKeyChecks.operations(claims));
+    operations.add(List.of(RemoteTokens.OPERATION));
+    operations.add(AclReplication.OPERATIONS);
     operations.add(QueryFailover.OPERATIONS);
     return operations;
   }
@@ -318,9 +297,7 @@ record ClusterNode(
       return Optional.empty();
     }
     return Optional.of(
-        serverNode == null
-            ? new RemoteTokens(router::toServer, router::nanos, acl)
-            : serverNode.server().tokens());
+        serverNode == null ? new RemoteTokens(operations, acl) : serverNode.server().tokens());
   }
 
   private Optional<ModeController> modeController() {

@@ -14,11 +14,13 @@ import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.coordinate.CoordinateReporter;
 import org.consulkv.node.keycheck.FormerNames;
 import org.consulkv.node.keycheck.KeyCheckRunner;
+import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.keycheck.ServerChecks;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentException;
 import org.consulkv.node.lifecycle.DataDirectory;
 import org.consulkv.node.lifecycle.StartRollback;
+import org.consulkv.node.local.CatalogCheckSource;
 import org.consulkv.node.local.CriticalServiceReaper;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalAliasSource;
@@ -26,10 +28,12 @@ import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.FencedWriter;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
+import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.node.sync.ProxyDefaultsWatch;
-import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -89,6 +93,17 @@ final class LocalServices implements AutoCloseable {
       ClusterNode node,
       StartRollback rollback) {
     Executor virtual = Thread::startVirtualThread;
+    Cluster operations = node.operations();
+    String name = config.node().name();
+    var writer = new FencedWriter(operations, name, node.tokens()::agent);
+    var catalog =
+        new NodeCatalog(
+            operations,
+            writer,
+            name,
+            node.tokens()::agent,
+            metric -> metrics.counter(metric).add(1));
+    var ownChecks = new NodeKeyChecks(operations, writer, name, node.tokens()::agent);
     DeferredOutputs deferrals =
         new DeferredOutputs(
             dependencies.timers(), dependencies.randomSource(), config.checks().updateInterval());
@@ -107,7 +122,8 @@ final class LocalServices implements AutoCloseable {
                 dependencies.randomSource(),
                 new LocalAliasSource(
                     state,
-                    node.aliases(),
+                    CatalogCheckSource.of(
+                        operations, dependencies.timers(), dependencies.randomSource()),
                     node.newTokenSource(config.acl()),
                     node.tokens()::agent,
                     dependencies.timers()),
@@ -132,7 +148,7 @@ final class LocalServices implements AutoCloseable {
     AntiEntropy antiEntropy =
         AntiEntropy.start(
             state,
-            new InstrumentedCatalogClient(node.catalog(), metrics),
+            catalog,
             dependencies.timers(),
             dependencies.randomSource(),
             afterStart(node, dependencies, virtual),
@@ -144,7 +160,7 @@ final class LocalServices implements AutoCloseable {
     node.tls().onFirstCertificate(antiEntropy::syncAll);
     ProxyDefaultsWatch defaultsWatch =
         new ProxyDefaultsWatch(
-            node.catalog(),
+            catalog,
             dependencies.timers(),
             dependencies.randomSource(),
             virtual,
@@ -152,8 +168,8 @@ final class LocalServices implements AutoCloseable {
     registrations.onProxy(defaultsWatch::start);
     var keyChecks =
         new KeyCheckRunner(
-            config.node().name(),
-            node.keyChecks(),
+            name,
+            ownChecks,
             newRunners,
             config.checks().updateInterval(),
             new Account(HeapShare.KEY_CHECKS::bytes),
@@ -172,16 +188,13 @@ final class LocalServices implements AutoCloseable {
                 dependencies.timers(),
                 dependencies.randomSource()));
     rollback.add(serverChecks::close);
-    serverChecks.start(node.keyChecks());
+    node.server().ifPresent(server -> serverChecks.start(server.serverProbes(), ownChecks));
     var formerNames =
         new FormerNames(
-            config.node().name(),
+            name,
             dependencies.identity().nodeId(),
-            () ->
-                node.catalog()
-                    .view(config.node().name())
-                    .thenApply(view -> view.node().map(row -> row.id()).orElse("")),
-            node.keyChecks()::moveFrom,
+            () -> catalog.view().thenApply(view -> view.node().map(row -> row.id()).orElse("")),
+            ownChecks::moveFrom,
             dependencies.timers());
     rollback.add(formerNames::close);
     dependencies.identity().directory().map(DataDirectory::path).ifPresent(formerNames::start);
@@ -191,21 +204,10 @@ final class LocalServices implements AutoCloseable {
         deferrals,
         runners,
         registrations,
-        CriticalServiceReaper.start(
-            state,
-            registrations,
-            new RemovalClient(
-                config.node().name(),
-                node.catalog(),
-                node.router(),
-                node.server(),
-                node.tokens()::agent),
-            dependencies.timers(),
-            virtual),
+        CriticalServiceReaper.start(state, registrations, catalog, dependencies.timers(), virtual),
         antiEntropy,
         CatalogEntryWatch.start(
-            node.catalog(),
-            config.node().name(),
+            catalog::awaitEntryChange,
             dependencies.timers(),
             dependencies.randomSource(),
             antiEntropy::syncAll),
@@ -213,7 +215,7 @@ final class LocalServices implements AutoCloseable {
         keyChecks,
         serverChecks,
         formerNames,
-        coordinate(config, dependencies, cluster, node));
+        coordinate(config, dependencies, cluster, catalog));
   }
 
   /// Postpones tasks until a server has loaded its files, and `-secure` has created the tokens that
@@ -230,7 +232,7 @@ final class LocalServices implements AutoCloseable {
       AgentConfig config,
       AgentDependencies dependencies,
       ClusterMembership cluster,
-      ClusterNode node) {
+      NodeCatalog catalog) {
     if (config.node().disableCoordinates()) {
       return Optional.empty();
     }
@@ -241,7 +243,7 @@ final class LocalServices implements AutoCloseable {
             dependencies.timers(),
             dependencies.randomSource(),
             cluster::size,
-            () -> node.catalog().updateCoordinate(current.get(), node.tokens().agent())));
+            () -> catalog.updateCoordinate(current.get())));
   }
 
   LocalState state() {

@@ -108,8 +108,7 @@ public final class RunningAgent implements Agent {
         new ServiceIdentities(
             config,
             node.server(),
-            node.router(),
-            node.rpcMethods(),
+            node.operations(),
             node.tokens(),
             metrics,
             dependencies.clock(),
@@ -135,7 +134,8 @@ public final class RunningAgent implements Agent {
         node.startDiagnostics(this::config, cluster, identities, takeover, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
     lastKnown =
-        LastKnown.start(config, dependencies, node.router(), node.views(), local.state(), metrics);
+        LastKnown.start(
+            config, dependencies, node.operations(), node.views(), local.state(), metrics);
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -408,7 +408,7 @@ public final class RunningAgent implements Agent {
 
   @Override
   public void forceLeave(String name, boolean prune, boolean wan, String token) {
-    new ForceLeave(cluster, node.router(), node.server()).run(name, prune, wan, token);
+    new ForceLeave(cluster, node).run(name, prune, wan, token);
   }
 
   @Override

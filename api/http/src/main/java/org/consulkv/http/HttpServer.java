@@ -73,7 +73,6 @@ import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.acl.RemoteTokens;
-import org.consulkv.node.acl.TokenRpcHandler;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
@@ -173,7 +172,7 @@ public final class HttpServer implements AutoCloseable {
     if (audit.isEnabled()) {
       agent.rpc().audit().connect(new AuditedCalls(audit, api.access()));
     }
-    agent.server().ifPresent(server -> new TokenRpcHandler(server.tokens()).addTo(agent.rpc()));
+
     LOG.atDebug()
         .addKeyValue("methods", agent.rpc().names())
         .log("serving the calls of other agents");
@@ -223,9 +222,7 @@ public final class HttpServer implements AutoCloseable {
             agent
                 .server()
                 .<TokenSource>map(Server::tokens)
-                .orElseGet(() ->
-                    new RemoteTokens(
-                        agent.router()::toServer, agent.router()::nanos, agentConfig.acl())),
+                .orElseGet(() -> new RemoteTokens(agent.cluster(), agentConfig.acl())),
             agent.tokens(),
             agentConfig.acl(),
             config.nodeName());

@@ -23,6 +23,7 @@ import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
@@ -89,6 +90,7 @@ final class FakeAgent implements Agent {
     this.router = router;
     cluster = new Cluster(router, server, rpc, CallWorkers::of);
     cluster.add(QueryFailover.OPERATIONS);
+    cluster.add(List.of(RemoteTokens.OPERATION));
     tokens = new AgentTokens(acl(config.acl(), server), Optional.empty());
     var clock = new SystemClock();
     var randomSource = new SystemRandomSource();
@@ -100,7 +102,7 @@ final class FakeAgent implements Agent {
             AgentTokens.DISABLED);
     identities =
         new ServiceIdentities(
-            config, server, router, rpc, tokens, metrics(), clock, timers, randomSource);
+            config, server, cluster, tokens, metrics(), clock, timers, randomSource);
     var runners =
         new CheckRunners(
             CheckSettings.DEFAULT,

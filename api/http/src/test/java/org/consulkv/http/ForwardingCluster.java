@@ -63,9 +63,10 @@ final class ForwardingCluster implements AutoCloseable {
   private HttpServer start(
       String name, Optional<Server> server, Leadership leadership, String... settings) {
     Router router = network.router("dc1", leadership, timers);
-    server.ifPresent(it -> it.tokens().connect(RemoteTokens.forSickServer(router)));
+
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
+    server.ifPresent(it -> it.tokens().connect(RemoteTokens.forSickServer(agent.cluster())));
     try {
       return HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of());
     } catch (IOException e) {

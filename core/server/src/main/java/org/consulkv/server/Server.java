@@ -24,6 +24,7 @@ import org.consulkv.server.cluster.condition.ServerConditions;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.discovery.coordinate.CoordinateBatcher;
+import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.discovery.membership.AbsentMembers;
 import org.consulkv.server.discovery.membership.MemberRegistration;
 import org.consulkv.server.discovery.membership.Reconciler;
@@ -293,6 +294,7 @@ public final class Server implements AutoCloseable {
         .provide(SyncProposer.class, syncs)
         .provide(KeyCheckMaintenance.class, keyChecks)
         .provide(Removals.class, removals)
+        .provide(LeaderFences.class, new LeaderFences(() -> log.status().term(), randomSource))
         .provide(Sessions.class, sessions)
         .provide(Transactions.class, transactions)
         .provide(CoordinateBatcher.class, coordinates)

@@ -42,10 +42,8 @@ class OperationsTest {
 
   private static final Map<String, String> MAY_USE_RULES =
       Map.of(
-          "node.acl.AclMessages", "encodes permissions for other agents",
           "node.acl.Authenticator", "resolves the agent's recovery token",
-          "node.acl.RemoteTokens", "caches the permissions of tokens on client agents",
-          "node.acl.TokenRpcHandler", "sends the permissions of tokens to client agents");
+          "node.acl.RemoteTokens", "caches the permissions of tokens on client agents");
 
   private static final Map<String, String> MAY_USE_STATE =
       Map.ofEntries(
@@ -55,7 +53,8 @@ class OperationsTest {
               "node.connect.ServiceIdentities",
               "assembles the certificate authority, and reports its expiry"),
           entry(
-              "node.acl.ReplicationRpc", "connects a secondary datacenter's server to the primary"),
+              "node.acl.AclReplication", "connects a secondary datacenter's server to the primary"),
+          entry("node.router.OperationHandler", "checks the fences of writes"),
           entry("node.StateGauges", "counts the rows of the state for metrics"),
           entry(
               "node.takeover.ConsulAgentMonitor",
@@ -77,20 +76,14 @@ class OperationsTest {
           "waits for its own registration",
           "embedded.EmbeddedCluster",
           "controls its servers for the program that embeds them",
-          "node.sync.ServerCatalogClient",
-          "lets the gateway route the changes of the server's own agent",
-          "node.sync.RemovalClient",
-          "asks which services the server's own agent must keep",
+          "node.router.OperationHandler",
+          "runs the operations of a server's own agent",
           "node.ServerNode",
           "creates the configuration entries of its own configuration",
           "node.acl.Authenticator",
           "authenticates the agent's recovery token",
-          "node.keycheck.ServerKeyCheckClient",
-          "runs the checks that keys have on a server's own node",
           "node.secure.InitialTokens",
-          "creates the first tokens of a cluster",
-          "node.sync.LeaderCatalogClient",
-          "reads the server's own registrations");
+          "creates the first tokens of a cluster");
 
   /// The packages that enforce permissions for what an agent does without a server.
   private static final Map<String, String> MAY_CHECK_PERMISSIONS =
@@ -130,8 +123,8 @@ class OperationsTest {
               "uses the history of the agent that answers the stream",
           "server.discovery.catalog.Maintenance$Redeem",
               "authorizes the use of a ticket of this agent",
-          "server.mesh.configentry.ConfigReplicationSource$Changes",
-              "decodes its request after the authorization");
+          "server.engine.operation.RequirePermission",
+              "is never sent, and a permission is a function");
 
   /// Immutable values that are no records.
   private static final Pattern VALUES =

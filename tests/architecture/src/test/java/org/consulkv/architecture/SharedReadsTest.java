@@ -19,8 +19,6 @@ class SharedReadsTest {
       Map.of(
           "CatalogLookup",
           "DNS never waits, and has a cache of its own",
-          "Changes",
-          "each secondary datacenter sends another digest",
           "InstanceChanges",
           "is shared nevertheless: all requests to an agent use one ViewHistory",
           "PassingChanges",

@@ -1,27 +1,33 @@
 package org.consulkv.node.acl;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AclConfig;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.node.acl.AclCalls.Resolution;
-import org.consulkv.node.acl.AclCalls.TokenSecret;
-import org.consulkv.node.router.RoutedCall;
-import org.consulkv.node.router.Router;
+import org.consulkv.node.router.CallOptions;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RemoteOperation;
+import org.consulkv.node.router.Reply;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.gateway.ServerTokens;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.engine.permission.PortableRules;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.server.security.acl.AclResolver;
+import org.consulkv.server.security.acl.ResolveToken;
+import org.consulkv.server.security.acl.ResolveToken.Resolution;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves tokens on a client agent by calling servers, and caches the answers for
@@ -37,7 +43,13 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe; the answers are guarded by its own lock.
 public final class RemoteTokens implements TokenSource {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /// It is not limited, because an agent that is refused applies its down policy.
+  public static final RemoteOperation<?, ?> OPERATION =
+      RemoteOperation.action(AclCalls.RESOLVE)
+          .internal()
+          .with(RemoteOperation.Trait.RESOLVES_TOKEN)
+          .within(Duration.ofSeconds(10))
+          .shortIf(found -> found.permissions().rules().size() < 100);
 
   /// An answer can be used by the request that asked for it, whatever the TTL is.
   private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
@@ -56,7 +68,7 @@ public final class RemoteTokens implements TokenSource {
   /// The memory of an entry without its rules.
   private static final int ENTRY_BYTES = 256;
 
-  private final Function<RoutedCall, CompletableFuture<Bytes>> servers;
+  private final Function<String, CompletableFuture<Reply<Resolution>>> servers;
   private final LongSupplier clock;
   private final String downPolicy;
   private final long ttlNanos;
@@ -76,7 +88,7 @@ public final class RemoteTokens implements TokenSource {
   private static final Answer ALLOWS_EVERYTHING =
       new Answer(Optional.of(ResolvedToken.of(Authorizer.UNRESTRICTED)));
   private static final Answer ALLOWS_NOTHING =
-      new Answer(Optional.of(ResolvedToken.of(AclMessages.ALLOWS_NOTHING)));
+      new Answer(Optional.of(ResolvedToken.of(PortableRules.NOTHING.compile())));
 
   /// The cache entry of one secret.
   private static final class Known {
@@ -101,17 +113,17 @@ public final class RemoteTokens implements TokenSource {
     }
   }
 
-  /// @param servers asks any server
-  /// @param clock monotonic nanoseconds
-  public RemoteTokens(
-      Function<RoutedCall, CompletableFuture<Bytes>> servers,
-      LongSupplier clock,
-      AclConfig config) {
-    this(servers, clock, config.downPolicy(), config.tokenTtl());
+  public RemoteTokens(Cluster cluster, AclConfig config) {
+    this(
+        secret -> ask(cluster, secret),
+        cluster.router()::nanos,
+        config.downPolicy(),
+        config.tokenTtl());
   }
 
-  private RemoteTokens(
-      Function<RoutedCall, CompletableFuture<Bytes>> servers,
+  /// @param clock monotonic nanoseconds
+  RemoteTokens(
+      Function<String, CompletableFuture<Reply<Resolution>>> servers,
       LongSupplier clock,
       String downPolicy,
       Duration ttl) {
@@ -123,30 +135,32 @@ public final class RemoteTokens implements TokenSource {
 
   /// Creates the source of a sick server. It keeps answers only for a second, and has no down
   /// policy.
-  public static ServerTokens.OtherServers forSickServer(Router router) {
-    return new RemoteTokens(router::toServer, router::nanos, "deny", SHORTEST_TTL)
+  public static ServerTokens.OtherServers forSickServer(Cluster cluster) {
+    return new RemoteTokens(
+        secret -> ask(cluster, secret), cluster.router()::nanos, "deny", SHORTEST_TTL)
     .new RecentAnswers();
   }
 
   /// Asks a server for how long a token remains valid, at most [#FOREVER]; empty if it does not
   /// exist.
-  public static CompletableFuture<Optional<Duration>> lifeLeft(Router router, String secret) {
-    return router
-        .toServer(resolveCall(secret, router.nanos()))
-        .thenApply(AclCalls.RESOLVE::decodeResponse)
-        .thenApply(found ->
-            found
-                .permissions()
-                .map(_ ->
-                    found.expiresInMillis() == 0
-                        ? FOREVER
-                        : Duration.ofMillis(found.expiresInMillis())));
+  public static CompletableFuture<Optional<Duration>> lifeLeft(Cluster cluster, String secret) {
+    return ask(cluster, secret)
+        .handle((reply, failure) -> {
+          Answer answer =
+              answerOf(reply, failure).orElseThrow(() -> new CompletionException(failure));
+          return answer
+              .token()
+              .map(_ ->
+                  answer.expiresInMillis() == 0
+                      ? FOREVER
+                      : Duration.ofMillis(answer.expiresInMillis()));
+        });
   }
 
-  private static RoutedCall resolveCall(String secret, long nowNanos) {
-    Bytes request = AclCalls.RESOLVE.encodeRequest(new TokenSecret(secret));
-    return new RoutedCall(AclCalls.RESOLVE.name(), request, true, TIMEOUT, nowNanos)
-        .withoutWaiting();
+  /// The server passes the barrier before it looks for the token, and need not do so again.
+  private static CompletableFuture<Reply<Resolution>> ask(Cluster cluster, String secret) {
+    return cluster.call(
+        new ResolveToken(), CallOptions.of(secret, QueryOptions.STALE).withoutHolding());
   }
 
   private final class RecentAnswers implements ServerTokens.OtherServers {
@@ -296,22 +310,20 @@ public final class RemoteTokens implements TokenSource {
       }
       token.asking = done;
     }
-    var _ =
-        servers
-            .apply(resolveCall(secret, clock.getAsLong()))
-            .thenApply(RemoteTokens::decode)
-            .whenComplete((answer, failure) -> {
-              answered(secret, token, answer, failure);
-              done.complete(null);
-            });
+    AsyncErrors.whenDone(
+        servers.apply(secret),
+        (reply, failure) -> {
+          answered(secret, token, answerOf(reply, failure).orElse(null));
+          done.complete(null);
+        });
     return Optional.of(done);
   }
 
-  private synchronized void answered(
-      String secret, Known token, @Nullable Answer answer, @Nullable Throwable failure) {
+  /// @param answer null if no server has answered
+  private synchronized void answered(String secret, Known token, @Nullable Answer answer) {
     token.asking = null;
-    token.failed = failure != null || answer == null;
-    if (failure != null || answer == null) {
+    token.failed = answer == null;
+    if (answer == null) {
       token.failedNanos = clock.getAsLong();
     } else {
       token.expired = answer.token().isEmpty() && (token.expired || isPastExpiry(token));
@@ -324,17 +336,16 @@ public final class RemoteTokens implements TokenSource {
     }
   }
 
-  /// An authorizer that this release does not understand allows nothing.
-  private static Answer decode(Bytes answer) {
-    try {
-      Resolution found = AclCalls.RESOLUTION.decode(answer.shared());
-      return new Answer(
-          found
-              .permissions()
-              .map(rules -> ResolvedToken.of(AclMessages.authorizer(rules), found.accessor())),
-          found.expiresInMillis());
-    } catch (IOException _) {
-      return ALLOWS_NOTHING;
+  /// Empty if no server has answered.
+  private static Optional<Answer> answerOf(Reply<Resolution> reply, @Nullable Throwable failure) {
+    if (failure == null) {
+      var token = ResolvedToken.of(reply.value().permissions().compile(), reply.value().accessor());
+      return Optional.of(new Answer(Optional.of(token), reply.provenance().expiresInMillis()));
     }
+    if (PermissionDeniedException.isDenial(AsyncErrors.cause(failure))) {
+      return Optional.of(new Answer(Optional.empty()));
+    }
+    // A policy that the server cannot read may be one that denies.
+    return Optional.of(ALLOWS_NOTHING).filter(_ -> RpcErrors.isReported(failure));
   }
 }

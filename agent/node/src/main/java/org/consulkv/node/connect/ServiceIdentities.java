@@ -9,24 +9,23 @@ import java.util.concurrent.Executor;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConnectConfig;
 import org.consulkv.config.NodeConfig;
+import org.consulkv.node.acl.AclReplication;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.router.CallWorkers;
-import org.consulkv.node.router.Router;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RemoteOperation;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaMaintenance;
 import org.consulkv.server.mesh.ca.CaMaintenance.Creation;
 import org.consulkv.server.mesh.ca.PublicCertificate;
 import org.consulkv.server.mesh.ca.ServiceAuthority;
-import org.consulkv.server.mesh.configentry.ConfigReplicationSource;
+import org.consulkv.server.mesh.configentry.CompareEntries;
 import org.consulkv.server.mesh.configentry.ConfigReplicator;
 import org.consulkv.state.connect.ServiceCa;
 import org.jspecify.annotations.Nullable;
@@ -43,26 +42,28 @@ public final class ServiceIdentities implements AutoCloseable {
   private final Optional<ConfigReplicator> replicator;
 
   /// @param server empty on a client agent
-  /// @param methods receives the methods of a server
   public ServiceIdentities(
       AgentConfig config,
       Optional<Server> server,
-      Router router,
-      RpcMethods methods,
+      Cluster cluster,
       AgentTokens tokens,
       Metrics metrics,
       Clock clock,
       Timers timers,
       RandomSource random) {
     Executor mayBlock = Thread::startVirtualThread;
-    CaClient client;
+    cluster.add(ClusterAuthority.operations(config.connect()));
+    cluster.add(List.of(replication(config.node())));
     if (server.isEmpty()) {
       authority = null;
       maintenance = null;
-      client = new CaRpcClient(router::toServer, router);
+
     } else {
       ConnectConfig connect = config.connect();
-      Optional<CaClient> primary = primary(config.node(), router);
+      Optional<CaClient> primary =
+          config.node().isInPrimaryDatacenter()
+              ? Optional.empty()
+              : Optional.of(new ClusterAuthority(cluster, config.node().primaryDatacenter()));
       authority =
           new ServiceAuthority(
               server.get().localReplica(),
@@ -82,19 +83,10 @@ public final class ServiceIdentities implements AutoCloseable {
       if (connect.enabled()) {
         maintenance.start();
       }
-      var handler =
-          new CaRpcHandler(server.get().gateway(), router, connect.enabled(), methods.audit());
-      handler.addTo(methods);
-      client =
-          new CaRpcClient(
-              call ->
-                  UnusableStateException.orElse(
-                      handler.answer(call.method(), call.request()), () -> router.toServer(call)),
-              router);
     }
     leaves =
         new LeafCache(
-            client,
+            new ClusterAuthority(cluster, ""),
             clock,
             timers,
             random,
@@ -102,7 +94,9 @@ public final class ServiceIdentities implements AutoCloseable {
             metric -> metrics.counter(metric).add(1),
             LeafCache.MAX_ENTRIES);
     replicator =
-        server.flatMap(it -> startReplication(config.node(), it, router, methods, tokens, timers));
+        server
+            .filter(_ -> !config.node().isInPrimaryDatacenter())
+            .map(it -> startReplication(config.node(), it, cluster, tokens, timers));
   }
 
   /// @throws ApiException if `connect.enabled` is false
@@ -118,40 +112,33 @@ public final class ServiceIdentities implements AutoCloseable {
         : Creation.ON_DEMAND;
   }
 
-  private static Optional<ConfigReplicator> startReplication(
-      NodeConfig node,
-      Server server,
-      Router router,
-      RpcMethods methods,
-      AgentTokens tokens,
-      Timers timers) {
-    Executor worker = Thread::startVirtualThread;
-    if (node.isInPrimaryDatacenter()) {
-      ConfigReplicationRpc.serve(
-          new ConfigReplicationSource(server.gateway(), CallWorkers::execute), methods);
-      return Optional.empty();
-    }
+  private static RemoteOperation<?, ?> replication(NodeConfig node) {
+    return RemoteOperation.read(ConfigCalls.CHANGES)
+        .accepting(AclReplication.MAX_DIGEST_BYTES, CompareEntries.READ_ALL)
+        .internal()
+        .with(RemoteOperation.Trait.COMPARES, RemoteOperation.Trait.COSTLY)
+        .guardedBy((_, _, _) ->
+            ApiException.refuseUnless(
+                node.isInPrimaryDatacenter(),
+                node.datacenter() + " is not the primary datacenter"));
+  }
+
+  private static ConfigReplicator startReplication(
+      NodeConfig node, Server server, Cluster cluster, AgentTokens tokens, Timers timers) {
     var replicator =
         new ConfigReplicator(
             server.localReplica(),
-            new ConfigReplicationRpc(router, node.primaryDatacenter()),
+            cluster.readerOf(node.primaryDatacenter()),
             () -> tokens.secret(AgentTokens.Kind.REPLICATION),
             timers,
-            worker);
+            Thread::startVirtualThread);
     replicator.start();
-    return Optional.of(replicator);
+    return replicator;
   }
 
   /// Empty except on servers of secondary datacenters.
   public Optional<ConfigReplicator> replicator() {
     return replicator;
-  }
-
-  private static Optional<CaClient> primary(NodeConfig node, Router router) {
-    String name = node.primaryDatacenter();
-    return node.isInPrimaryDatacenter()
-        ? Optional.empty()
-        : Optional.of(new CaRpcClient(call -> router.toDatacenter(name, call), router));
   }
 
   public LeafCache leaves() {

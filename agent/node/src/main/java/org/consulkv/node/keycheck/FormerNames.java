@@ -44,7 +44,7 @@ public final class FormerNames implements AutoCloseable {
   private @Nullable Path file;
 
   /// @param registeredId returns the id that the catalog has for the current name; empty for none
-  /// @param moveFrom see [KeyCheckClient.OfNode#moveFrom]
+  /// @param moveFrom see [NodeKeyChecks#moveFrom]
   public FormerNames(
       String node,
       String id,

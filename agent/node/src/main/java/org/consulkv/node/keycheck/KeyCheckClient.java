@@ -8,7 +8,8 @@ import org.consulkv.checks.CheckStatus;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
-/// An agent's access to the own checks of keys that belong to its node.
+/// The source of the checks that a [KeyCheckRunner] runs, and the receiver of their results: for
+/// those of the agent's node, or on the leader for those that belong to the servers.
 ///
 /// Threading: thread-safe. Futures complete on any thread, which their callbacks must not block.
 public interface KeyCheckClient {
@@ -33,11 +34,5 @@ public interface KeyCheckClient {
   /// The status with which a check moves here from another server; empty if it starts afresh.
   default Optional<CheckStatus> resumedStatus(String id) {
     return Optional.empty();
-  }
-
-  /// The client for the checks of the agent's own node.
-  interface OfNode extends KeyCheckClient {
-    /// Takes over the checks that this agent had under a former name.
-    CompletableFuture<Void> moveFrom(String formerNode);
   }
 }

@@ -3,9 +3,17 @@ package org.consulkv.node.keycheck;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.server.keyvalue.keycheck.ServerProbes;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 
 /// Holds the runner for the checks that belong to the servers, which exists only on the leader.
 ///
@@ -23,10 +31,26 @@ public final class ServerChecks implements AutoCloseable {
     this.newRunner = newRunner;
   }
 
-  /// Does nothing on a client agent.
-  public void start(KeyCheckClient.OfNode agent) {
-    if (agent instanceof ServerKeyCheckClient server) {
-      server.whileLeading(this::lead);
+  /// Runs the checks whenever this server leads.
+  public void start(ServerProbes probes, NodeKeyChecks agent) {
+    probes.runWith(term -> lead(new OfTerm(agent, term)));
+  }
+
+  /// Never forwards results: they count only if this server is still the leader.
+  private record OfTerm(NodeKeyChecks agent, ServerProbes.Term term) implements KeyCheckClient {
+    @Override
+    public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
+      return agent.await(new KeyCheckOperations.Assigned(OwnCheck.SERVERS, digest, from));
+    }
+
+    @Override
+    public CompletableFuture<Void> report(List<CheckResult> results) {
+      return term.report(results);
+    }
+
+    @Override
+    public Optional<CheckStatus> resumedStatus(String id) {
+      return term.status(id).flatMap(CheckStatus::of);
     }
   }
 

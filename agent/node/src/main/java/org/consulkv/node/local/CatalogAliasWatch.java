@@ -5,17 +5,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.consulkv.checks.AliasSource;
 import org.consulkv.checks.AliasSource.Aliased;
-import org.consulkv.node.router.RpcErrors;
+import org.consulkv.checks.CheckStatus;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.Check;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// alias check keeps its status, also through an outage of the servers.
 ///
 /// Threading: answers arrive one at a time, on virtual threads unless the first is immediate.
-public final class CatalogAliasWatch {
+final class CatalogAliasWatch {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
   /// The mean pause after a failed query, and after one that the token did not permit.
@@ -33,9 +34,8 @@ public final class CatalogAliasWatch {
   private CatalogAliasWatch() {}
 
   /// @param query starts a blocking query after an index; cancelling its future ends it
-  public static <T> AliasSource.AliasWatch start(
-      LongFunction<CompletableFuture<T>> query,
-      Function<T, Indexed<Optional<List<Aliased>>>> decode,
+  static AliasSource.AliasWatch start(
+      LongFunction<CompletableFuture<Indexed<Optional<List<Check>>>>> query,
       String node,
       Timers timers,
       RandomSource randomSource,
@@ -46,14 +46,16 @@ public final class CatalogAliasWatch {
             timers,
             Backoff.fixed(RETRY_PAUSE).jittered(randomSource),
             query,
-            answer -> {
-              Indexed<Optional<List<Aliased>>> found = decode.apply(answer);
-              changed.accept(found.value());
+            found -> {
+              changed.accept(
+                  found
+                      .value()
+                      .map(checks -> checks.stream().map(CatalogAliasWatch::aliased).toList()));
               return new WatchLoop.Next(found.index(), Duration.ZERO);
             });
     task.on(Thread::startVirtualThread)
         .onFailure((cause, failures) -> {
-          if (RpcErrors.isDenial(cause)) {
+          if (PermissionDeniedException.isDenial(cause)) {
             changed.accept(Optional.empty());
           } else if (failures == 1) {
             warn(node, cause);
@@ -61,6 +63,14 @@ public final class CatalogAliasWatch {
         })
         .start();
     return task::close;
+  }
+
+  private static Aliased aliased(Check check) {
+    return new Aliased(
+        check.id(),
+        check.name(),
+        CheckStatus.of(check.status()).orElse(CheckStatus.CRITICAL),
+        check.output());
   }
 
   private static void warn(String node, Throwable cause) {

@@ -17,7 +17,7 @@ import org.consulkv.node.local.LocalState;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.router.Router;
+import org.consulkv.node.router.Cluster;
 import org.consulkv.node.view.LastKnownPolicy;
 import org.consulkv.node.view.Views;
 import org.consulkv.ports.AsyncErrors;
@@ -47,14 +47,14 @@ public final class LastKnown implements AutoCloseable {
   private LastKnown(
       AgentConfig config,
       AgentDependencies dependencies,
-      Router router,
+      Cluster cluster,
       Views views,
       LocalState state,
       Metrics metrics) {
     Clock clock = dependencies.clock();
     local = new LocalInstances(state, config.node().datacenter());
     log = new OutageLog(metrics.counter(CounterMetric.LAST_KNOWN_ANSWERS));
-    var tokens = new TokenLifetimes(secret -> RemoteTokens.lifeLeft(router, secret), clock::nanos);
+    var tokens = new TokenLifetimes(secret -> RemoteTokens.lifeLeft(cluster, secret), clock::nanos);
     answers =
         new LastAnswers(
             maxAge(config),
@@ -84,7 +84,7 @@ public final class LastKnown implements AutoCloseable {
                 dependencies.timers(),
                 SAVE_INTERVAL,
                 () -> {
-                  log.checkEnd(router.serversInReach());
+                  log.checkEnd(cluster.router().serversInReach());
                   save();
                 })
             .on(Thread::startVirtualThread);
@@ -96,7 +96,7 @@ public final class LastKnown implements AutoCloseable {
   public static Optional<LastKnown> start(
       AgentConfig config,
       AgentDependencies dependencies,
-      Router router,
+      Cluster cluster,
       Optional<Views> views,
       LocalState state,
       Metrics metrics) {
@@ -104,7 +104,7 @@ public final class LastKnown implements AutoCloseable {
       file(dependencies).ifPresent(LastKnown::delete);
       return Optional.empty();
     }
-    var started = new LastKnown(config, dependencies, router, views.get(), state, metrics);
+    var started = new LastKnown(config, dependencies, cluster, views.get(), state, metrics);
     started.saved.ifPresent(SavedAnswers::restore);
     started.saving.startAfter(SAVE_INTERVAL);
     return Optional.of(started);

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.node.router.OperationsCodec.Fence;
 import org.consulkv.node.router.OperationsCodec.OperationCall;
 import org.consulkv.node.router.OperationsCodec.OperationReply;
 import org.consulkv.node.router.RemoteOperation.Trait;
@@ -17,15 +18,18 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
+import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe. Futures complete on threads that must not be blocked. Cancelling one
 /// ends the wait of a blocking query; cancelling a future that depends on it does not.
 public final class Cluster {
+  private static final Fence NO_FENCE = new Fence("", LeaderFences.NONE);
+
   private final Router router;
   private final Function<RpcPeer, Executor> workers;
 
@@ -124,16 +130,32 @@ public final class Cluster {
         reply, reply.thenApply(it -> new Indexed<>(it.index(), it.value())));
   }
 
+  /// For the parts of a server that read from another datacenter.
+  public RemoteReader readerOf(String datacenter) {
+    return new RemoteReader() {
+      @Override
+      public <T> CompletableFuture<Indexed<T>> read(
+          Read<T> read, String token, QueryOptions options) {
+        return Cluster.this.read(read, CallOptions.of(token, options).in(datacenter));
+      }
+    };
+  }
+
   /// Runs any operation.
   ///
   /// @param <R> must be the type of its result
   public <R extends @Nullable Object> CompletableFuture<Reply<R>> call(
       Operation operation, CallOptions options) {
+    return call(operation, options, NO_FENCE);
+  }
+
+  <R extends @Nullable Object> CompletableFuture<Reply<R>> call(
+      Operation operation, CallOptions options, Fence fence) {
     var result = new CompletableFuture<Reply<R>>();
     String datacenter = isRemote(options) ? options.datacenter() : "";
     AsyncErrors.whenDone(
         AsyncErrors.<Reply<R>>attempt(
-                () -> start(declarationOf(operation), operation, options, result))
+                () -> start(declarationOf(operation), operation, options, fence, result))
             .whenComplete((reply, failure) -> {
               if (failure == null) {
                 observer.replied(datacenter, options.token(), reply.provenance(), false);
@@ -177,10 +199,12 @@ public final class Cluster {
       RemoteOperation<O, R> declared,
       O operation,
       CallOptions options,
+      Fence fence,
       CompletableFuture<?> result) {
     boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote(options);
     var call =
-        new Call<>(declared, operation, options, new Origin(RpcPeer.SELF, false, isServer, result));
+        new Call<>(
+            declared, operation, options, new Origin(RpcPeer.SELF, false, isServer, fence, result));
     if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
       return toServer(call);
     }
@@ -247,7 +271,8 @@ public final class Cluster {
     Bytes operation = declared.method().encodeRequest(call.operation());
     Bytes request =
         OperationHandler.FRAME.encodeRequest(
-            new OperationCall(options, operation, isForwarded, call.origin().isServer()));
+            new OperationCall(
+                options, operation, isForwarded, call.origin().isServer(), call.origin().fence()));
     if (request.length() > declared.maxRequestBytes) {
       throw new ApiException(ErrorKind.TOO_LARGE, "the request is too long for a call to a server");
     }

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.node.router.Cluster.Call;
+import org.consulkv.node.router.OperationsCodec.Fence;
 import org.consulkv.node.router.OperationsCodec.OperationCall;
 import org.consulkv.node.router.OperationsCodec.OperationReply;
 import org.consulkv.node.router.RemoteOperation.Trait;
@@ -27,6 +28,7 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.Server;
+import org.consulkv.server.discovery.fence.LeaderFences;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -40,9 +42,11 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.RequirePermission;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.Indexed;
@@ -113,7 +117,7 @@ final class OperationHandler {
           RpcException.Reason.REFUSED, Denial.PHRASE + ": the call needs a token");
     }
     var running = new RunningCall();
-    var origin = new Origin(peer, frame.forwarded(), frame.asServer(), running);
+    var origin = new Origin(peer, frame.forwarded(), frame.asServer(), frame.fence(), running);
     CallAllowance allowance = CallAllowance.current();
     Supplier<CompletableFuture<Bytes>> start =
         () -> {
@@ -144,7 +148,7 @@ final class OperationHandler {
       OperationCall frame,
       RpcPeer peer,
       Supplier<CompletableFuture<Bytes>> start) {
-    Read<?> permitted = declared.beforeDecoding;
+    Permission permitted = declared.beforeDecoding;
     if (permitted == null || frame.operation().length() <= MemoryBudget.SMALL_BYTES) {
       return declared.has(Trait.COSTLY)
           ? CompletableFuture.completedFuture(start)
@@ -152,10 +156,10 @@ final class OperationHandler {
           : start.get();
     }
     String token = frame.options().token();
-    Envelope envelope = Envelope.of(token, peer, workers.apply(peer));
+    Envelope envelope = Envelope.of(token, peer, workers.apply(peer)).countedElsewhere();
     Provenance arrival = server.provenance(null);
     return reportingRevocation(
-            server.gateway().read(envelope, permitted, QueryOptions.DEFAULT), token, arrival)
+            server.gateway().execute(envelope, new RequirePermission(permitted)), token, arrival)
         .thenCompose(_ -> CallWorkers.compose(envelope.callerId(), start));
   }
 
@@ -209,10 +213,13 @@ final class OperationHandler {
         : methods.audit().run(event, checked);
   }
 
-  /// Runs an admitted operation on this server.
+  /// Runs an admitted operation on this server, unless its fence is outdated.
   <R extends @Nullable Object> CompletableFuture<Reply<R>> run(Call<?, R> call, AuditTrail trail) {
     if (!call.declared().has(Trait.RESOLVES_TOKEN)) {
-      return new Execution<>(call).start(trail);
+      Fence fence = call.origin().fence();
+      return server
+          .capability(LeaderFences.class)
+          .admit(fence.node(), fence.value(), () -> new Execution<>(call).start(trail));
     }
     // Any failure lets the caller try another server, before it applies its down policy.
     return server
@@ -228,7 +235,7 @@ final class OperationHandler {
   /// such as that of a prepared query, and is then no revocation.
   ///
   /// @param arrival the token may be newer than the state after the arrival, but not than this one
-  private <T> CompletableFuture<T> reportingRevocation(
+  private <T extends @Nullable Object> CompletableFuture<T> reportingRevocation(
       CompletableFuture<T> outcome, String token, Provenance arrival) {
     return outcome.exceptionallyCompose(failure ->
         CompletableFuture.failedFuture(
@@ -334,7 +341,8 @@ final class OperationHandler {
               QueryOptions.NEVER,
               declared.has(Trait.COMPARES) ? before.stateIndex() : asked.index(),
               waitNanos,
-              waitNanos == 0 ? 0 : HeapSize.of(operation));
+              // A long request counts as input until its end, and would crowd out other queries.
+              waitNanos == 0 || declared.beforeDecoding != null ? 0 : HeapSize.of(operation));
       var reader = new Attempt(envelope, before);
       switch (operation) {
         case Read<?> read ->

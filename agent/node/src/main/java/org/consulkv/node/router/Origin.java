@@ -1,6 +1,7 @@
 package org.consulkv.node.router;
 
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.node.router.OperationsCodec.Fence;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.ports.rpc.RunningCall;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isForwarded whether a follower has sent it
 /// @param isServer whether a server runs it for its own agent, with all permissions
 /// @param result what the caller waits for; a [RunningCall] if that is another agent
-record Origin(RpcPeer peer, boolean isForwarded, boolean isServer, CompletableFuture<?> result) {
+record Origin(
+    RpcPeer peer, boolean isForwarded, boolean isServer, Fence fence, CompletableFuture<?> result) {
 
   /// Whether this agent has started the operation.
   boolean isSelf() {

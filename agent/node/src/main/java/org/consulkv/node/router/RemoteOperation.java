@@ -13,6 +13,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.state.codec.CallMethod;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   BiFunction<O, R, R> bound = (_, result) -> result;
   Function<O, String> auditName = operation -> operation.isQuery() ? READ : "write";
   Guard<O> guard = (_, _, _) -> {};
-  @Nullable Read<?> beforeDecoding;
+  @Nullable Permission beforeDecoding;
 
   /// A deviation from the default treatment of a call.
   public enum Trait {
@@ -92,9 +93,9 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     return this;
   }
 
-  /// As [#accepting(long)]. A long request is decoded only if its token may run the given read.
-  public RemoteOperation<O, R> accepting(long requestBytes, Read<?> permitted) {
-    beforeDecoding = permitted;
+  /// As [#accepting(long)]. A long request is decoded only if its token has the permission.
+  public RemoteOperation<O, R> accepting(long requestBytes, Permission permission) {
+    beforeDecoding = permission;
     return accepting(requestBytes);
   }
 

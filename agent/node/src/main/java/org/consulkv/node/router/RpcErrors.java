@@ -11,8 +11,6 @@ import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
-import org.consulkv.server.engine.permission.Denial;
-import org.consulkv.server.engine.permission.PermissionDeniedException;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -42,15 +40,6 @@ public final class RpcErrors {
   public static boolean isUnknownToken(Throwable failure) {
     return String.valueOf(AsyncErrors.cause(failure).getMessage())
         .endsWith(UnknownTokenException.PHRASE);
-  }
-
-  /// Whether a request has failed for lack of a permission or of a valid token, here or on a
-  /// server.
-  public static boolean isDenial(Throwable failure) {
-    Throwable cause = AsyncErrors.cause(failure);
-    return PermissionDeniedException.isDenial(cause)
-        || isUnknownToken(cause)
-        || String.valueOf(cause.getMessage()).contains(Denial.PHRASE);
   }
 
   /// Whether a call of a [Router] has failed because no server could answer, and not because one

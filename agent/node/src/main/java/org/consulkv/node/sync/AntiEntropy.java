@@ -15,8 +15,10 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.state.catalog.CatalogCommand;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,7 @@ public final class AntiEntropy implements AutoCloseable {
   private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(1);
 
   private final LocalState state;
-  private final CatalogClient catalog;
+  private final Catalog catalog;
   private final Timers timers;
   private final RandomSource randomSource;
   private final Executor executor;
@@ -61,9 +63,20 @@ public final class AntiEntropy implements AutoCloseable {
 
   private CompletableFuture<Void> nextRound = new CompletableFuture<>();
 
+  /// The agent's part of the catalog. Futures complete on any thread, which must not be blocked.
+  public interface Catalog {
+    /// Returns the agent's node with its services and checks.
+    CompletableFuture<CatalogView> view();
+
+    /// Proposes a change. Fails if it was refused or its outcome is unknown.
+    ///
+    /// @param token the secret of the ACL token that must permit it; empty for none
+    CompletableFuture<Void> change(CatalogCommand command, String token);
+  }
+
   private AntiEntropy(
       LocalState state,
-      CatalogClient catalog,
+      Catalog catalog,
       Timers timers,
       RandomSource randomSource,
       Executor executor,
@@ -85,7 +98,7 @@ public final class AntiEntropy implements AutoCloseable {
   /// @param clusterSize the number of nodes; larger clusters sync less often
   public static AntiEntropy start(
       LocalState state,
-      CatalogClient catalog,
+      Catalog catalog,
       Timers timers,
       RandomSource randomSource,
       Executor executor,
@@ -151,7 +164,7 @@ public final class AntiEntropy implements AutoCloseable {
       return;
     }
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(() -> catalog.view(state.node().name()))
+        AsyncErrors.attempt(catalog::view)
             .thenApply(state::compare)
             .thenCompose(takenOver ->
                 syncChanges().thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync())),

@@ -1,6 +1,8 @@
 package org.consulkv.node.sync;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -38,8 +40,7 @@ public final class CatalogEntryWatch implements AutoCloseable {
   private @Nullable Scheduled pauseReset;
 
   private CatalogEntryWatch(
-      CatalogClient catalog,
-      String node,
+      LongFunction<CompletableFuture<Long>> entry,
       Timers timers,
       RandomSource randomSource,
       Runnable syncAll) {
@@ -48,21 +49,17 @@ public final class CatalogEntryWatch implements AutoCloseable {
     this.syncAll = syncAll;
     task =
         WatchLoop.of(
-            "catalog_entry_watch",
-            timers,
-            Backoff.slow(randomSource),
-            index -> catalog.awaitEntryChange(node, index),
-            this::received);
+            "catalog_entry_watch", timers, Backoff.slow(randomSource), entry, this::received);
   }
 
+  /// @param entry as [NodeCatalog#awaitEntryChange]
   /// @param syncAll starts a full sync of this agent's services and checks
   public static CatalogEntryWatch start(
-      CatalogClient catalog,
-      String node,
+      LongFunction<CompletableFuture<Long>> entry,
       Timers timers,
       RandomSource randomSource,
       Runnable syncAll) {
-    CatalogEntryWatch watch = new CatalogEntryWatch(catalog, node, timers, randomSource, syncAll);
+    CatalogEntryWatch watch = new CatalogEntryWatch(entry, timers, randomSource, syncAll);
     watch.task.start();
     return watch;
   }

@@ -25,7 +25,7 @@ public final class ProxyDefaultsWatch implements AutoCloseable {
 
   /// @param changed receives the current defaults on a thread of `blockingExecutor`
   public ProxyDefaultsWatch(
-      CatalogClient catalog,
+      NodeCatalog catalog,
       Timers timers,
       RandomSource randomSource,
       Executor blockingExecutor,

@@ -24,8 +24,12 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class SyncRound {
   private static final Logger LOG = LoggerFactory.getLogger("agent.anti_entropy");
 
+  /// The errors after which other steps may succeed. A full server still accepts removals.
+  private static final List<ErrorKind> ABOUT_ONE_STEP =
+      List.of(ErrorKind.REFUSED, ErrorKind.BAD_REQUEST, ErrorKind.TOO_LARGE, ErrorKind.STORAGE);
+
   private final LocalState state;
-  private final CatalogClient catalog;
+  private final AntiEntropy.Catalog catalog;
   private final Queue<SyncStep> waiting;
   private final Consumer<String> limited;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -33,7 +37,10 @@ final class SyncRound {
   private @Nullable Throwable failure;
 
   private SyncRound(
-      LocalState state, CatalogClient catalog, List<SyncStep> steps, Consumer<String> limited) {
+      LocalState state,
+      AntiEntropy.Catalog catalog,
+      List<SyncStep> steps,
+      Consumer<String> limited) {
     this.limited = limited;
     this.state = state;
     this.catalog = catalog;
@@ -45,7 +52,7 @@ final class SyncRound {
   /// @param limited receives the tokens whose steps were left out, and must be tried later
   static CompletableFuture<Void> perform(
       LocalState state,
-      CatalogClient catalog,
+      AntiEntropy.Catalog catalog,
       List<SyncStep> steps,
       int maxConcurrent,
       Consumer<String> limited) {
@@ -112,7 +119,7 @@ final class SyncRound {
         waiting.removeIf(other -> other.token().equals(step.token()));
       } else if (error != null && !denied) {
         failure = failure == null ? error : failure;
-        if (!isKind(error, ErrorKind.REFUSED) && !isKind(error, ErrorKind.BAD_REQUEST)) {
+        if (ABOUT_ONE_STEP.stream().noneMatch(kind -> isKind(error, kind))) {
           waiting.clear(); // the others would fail, too, each after its own timeout
         }
       }

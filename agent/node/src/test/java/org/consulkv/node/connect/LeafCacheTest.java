@@ -96,8 +96,8 @@ class LeafCacheTest {
                       1,
                       index))
               .thenApply(CaOperations.GetOrCreate::forAgents)
-              .thenApply(CaCalls.ROOTS::encodeResponse)
-              .thenApply(CaCalls.ROOTS::decodeResponse);
+              .thenApply(CaCalls.CREATE::encodeResponse)
+              .thenApply(CaCalls.CREATE::decodeResponse);
     }
 
     @Override

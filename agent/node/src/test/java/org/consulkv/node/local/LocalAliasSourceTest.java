@@ -101,11 +101,7 @@ class LocalAliasSourceTest {
     AliasSource source =
         new LocalAliasSource(
             agent.state,
-            CatalogCheckSource.of(
-                agent.server,
-                (_, _, _) -> new CompletableFuture<>(),
-                agent.time,
-                new SeededRandomSource(1)),
+            CatalogCheckSource.of(agent.cluster, agent.time, new SeededRandomSource(1)),
             Optional.empty(),
             () -> "",
             agent.time);
@@ -141,30 +137,28 @@ class LocalAliasSourceTest {
             .server
             .gateway()
             .read(Envelope.ofSystem(), new AliasTarget("other", ""), QueryOptions.STALE)
-            .join()
-            .map(checks -> checks.map(CatalogCheckSource::aliased));
+            .join();
 
-    assertThat(found.value().orElseThrow().stream().map(Aliased::id)).containsExactly("b");
+    assertThat(found.value().orElseThrow().stream().map(Check::id)).containsExactly("b");
     assertThat(found.value().orElseThrow().getFirst().output()).hasSizeLessThan(20_000);
   }
 
   @Test
   void retriesAfterAFailedQuery() throws InterruptedException {
-    Optional<List<Aliased>> checks = Optional.of(List.of());
-    var later = new CompletableFuture<Indexed<Optional<List<Aliased>>>>();
+    Optional<List<Check>> checks = Optional.of(List.of());
+    var later = new CompletableFuture<Indexed<Optional<List<Check>>>>();
     var failed = new AtomicBoolean();
     try (var _ =
         CatalogAliasWatch.start(
             index -> {
               if (!failed.getAndSet(true)) {
                 return CompletableFuture.failedFuture(
-                    new ApiException(ErrorKind.REFUSED, "rpc error: Permission denied"));
+                    new ApiException(ErrorKind.FORBIDDEN, "Permission denied"));
               }
               return index == 0
                   ? CompletableFuture.completedFuture(new Indexed<>(1, checks))
                   : later;
             },
-            (Indexed<Optional<List<Aliased>>> found) -> found,
             "node1",
             agent.time,
             new SeededRandomSource(1),
@@ -182,7 +176,6 @@ class LocalAliasSourceTest {
     try (var _ =
         CatalogAliasWatch.start(
             _ -> CompletableFuture.failedFuture(noServers),
-            (Indexed<Optional<List<Aliased>>> found) -> found,
             "node2",
             agent.time,
             new SeededRandomSource(1),

@@ -20,15 +20,13 @@ import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.FakeCluster;
 import org.consulkv.node.sync.AntiEntropy;
-import org.consulkv.node.sync.CatalogClient;
-import org.consulkv.node.sync.LeaderCatalogClient;
+import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
-import org.consulkv.server.discovery.removal.RemovalOperations;
-import org.consulkv.server.discovery.removal.RemovalOperations.Held;
 import org.consulkv.server.discovery.removal.Removals;
-import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.SyntaxFields;
@@ -57,6 +55,8 @@ public final class SimulatedAgent {
   /// Never started, so that it has no grace period, and a test sets the counts of its brake.
   final Removals removals = new Removals(store::snapshot, time, time, Runnable::run);
 
+  public final Cluster cluster;
+  public final NodeCatalog catalog;
   public final LocalState state;
   public final CheckRunners runners;
   public final Registrations registrations;
@@ -73,6 +73,8 @@ public final class SimulatedAgent {
     server =
         Server.start(
             log, store, time, time, randomSource, ServerConfig.of("node1", ID, "dc1", "127.0.0.1"));
+    cluster = FakeCluster.alone(server);
+    catalog = FakeCluster.catalog(cluster);
     ServerConfig config = server.config();
     Node node =
         new Node(
@@ -88,8 +90,7 @@ public final class SimulatedAgent {
             randomSource,
             new LocalAliasSource(
                 state,
-                CatalogCheckSource.of(
-                    server, (_, _, _) -> new CompletableFuture<>(), time, randomSource),
+                CatalogCheckSource.of(cluster, time, randomSource),
                 Optional.empty(),
                 () -> "",
                 time),
@@ -107,36 +108,16 @@ public final class SimulatedAgent {
 
   /// @param rounds runs the rounds of anti-entropy
   public SimulatedAgent started(Executor rounds) {
-    return started(rounds, new LeaderCatalogClient(server));
+    return started(rounds, catalog);
   }
 
-  public SimulatedAgent started(Executor rounds, CatalogClient catalog) {
+  public SimulatedAgent started(Executor rounds, AntiEntropy.Catalog access) {
     log.lead(true);
     antiEntropy =
         AntiEntropy.start(
-            state,
-            catalog,
-            time,
-            new SeededRandomSource(2),
-            rounds,
-            () -> 1,
-            SyncIntervals.DEFAULT);
-    var _ = CriticalServiceReaper.start(state, registrations, new OwnLeader(), time, Runnable::run);
+            state, access, time, new SeededRandomSource(2), rounds, () -> 1, SyncIntervals.DEFAULT);
+    var _ = CriticalServiceReaper.start(state, registrations, catalog, time, Runnable::run);
     return this;
-  }
-
-  private final class OwnLeader implements CriticalServiceReaper.Leader {
-    @Override
-    public CompletableFuture<?> reach() {
-      return new LeaderCatalogClient(server).view("node1");
-    }
-
-    @Override
-    public CompletableFuture<Held> held(List<String> services) {
-      return server
-          .gateway()
-          .execute(Envelope.ofSystem(), new RemovalOperations.HeldServices(services));
-    }
   }
 
   public CompletableFuture<Void> synced() {

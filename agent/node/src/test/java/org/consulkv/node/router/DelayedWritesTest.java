@@ -12,18 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckStatus;
 import org.consulkv.node.cache.CacheCounters;
-import org.consulkv.node.fence.LeaderFences;
 import org.consulkv.node.keycheck.KeyCheckCalls;
 import org.consulkv.node.keycheck.KeyCheckClient;
-import org.consulkv.node.keycheck.RemoteKeyCheckClient;
-import org.consulkv.node.keycheck.ServerKeyCheckClient;
+import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.local.SimulatedAgent;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogCalls;
-import org.consulkv.node.sync.CatalogClient;
-import org.consulkv.node.sync.CatalogRpcHandler;
-import org.consulkv.node.sync.RemoteCatalogClient;
-import org.consulkv.node.sync.ServerCatalogClient;
+import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
@@ -69,14 +64,14 @@ class DelayedWritesTest {
   private int toHold;
   private Agent agent;
 
-  private record Clients(CatalogClient catalog, KeyCheckClient keyChecks) {}
-
   private record Agent(SimulatedAgent local, AntiEntropy sync, KeyCheckClient keyChecks) {}
 
   DelayedWritesTest(Hop hop) {
     this.hop = hop;
     leader.log.lead(true);
-    var _ = serve(leader.server, router(leaderMethods, true, false), leaderMethods);
+    var _ =
+        FakeCluster.operations(
+            router(leaderMethods, true, false), Optional.of(leader.server), leaderMethods);
     agent = startAgent();
   }
 
@@ -175,37 +170,24 @@ class DelayedWritesTest {
     log.follow(Duration.ZERO);
     Server follower = Server.start(log, leader.store, time, time, random, leader.server.config());
     var methods = new RpcMethods();
-    Clients clients =
-        serve(follower, router(leaderMethods, false, hop != Hop.CLIENT_TO_FOLLOWER), methods);
+    Cluster cluster =
+        FakeCluster.operations(
+            router(leaderMethods, false, hop != Hop.CLIENT_TO_FOLLOWER),
+            Optional.of(follower),
+            methods);
     if (hop != Hop.SERVER_TO_LEADER) {
-      Router router = router(methods, false, hop == Hop.CLIENT_TO_FOLLOWER);
-      var keyChecks = new RemoteKeyCheckClient(router, "node1", () -> "");
-      clients =
-          new Clients(new RemoteCatalogClient(router, () -> "", keyChecks.writer()), keyChecks);
+      cluster =
+          FakeCluster.operations(
+              router(methods, false, hop == Hop.CLIENT_TO_FOLLOWER),
+              Optional.empty(),
+              new RpcMethods());
     }
+    NodeCatalog catalog = FakeCluster.catalog(cluster);
     var local = new SimulatedAgent();
     var sync =
         AntiEntropy.start(
-            local.state,
-            clients.catalog,
-            time,
-            random,
-            Runnable::run,
-            () -> 3,
-            SyncIntervals.DEFAULT);
-    return new Agent(local, sync, clients.keyChecks);
-  }
-
-  private Clients serve(Server server, Router router, RpcMethods methods) {
-
-    var fences = new LeaderFences(() -> server.status().term(), random);
-    var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);
-    var catalog =
-        new ServerCatalogClient(
-            server, router, methods.audit(), () -> "", fences, keyChecks.writer());
-    keyChecks.addTo(methods);
-    new CatalogRpcHandler(server, catalog).addTo(methods);
-    return new Clients(catalog, keyChecks);
+            local.state, catalog, time, random, Runnable::run, () -> 3, SyncIntervals.DEFAULT);
+    return new Agent(local, sync, new NodeKeyChecks(cluster, catalog.writer(), "node1", () -> ""));
   }
 
   private Router router(RpcMethods target, boolean leads, boolean delays) {
@@ -239,12 +221,8 @@ class DelayedWritesTest {
     public CompletableFuture<Bytes> call(
         InetSocketAddress to, String method, Bytes request, Duration timeout) {
       var handler = target.handler(method).orElseThrow();
-      if (method.equals(CatalogCalls.VIEW.name())) {
-        return CompletableFuture.completedFuture(handler.answer(request).join()); // uses a worker
-      }
       boolean writes =
-          method.equals(CatalogCalls.CHANGE.name())
-              || !KeyCheckCalls.REPORT.decodeRequest(request).renewFence();
+          method.equals(CatalogCalls.CHANGE.name()) || method.equals(KeyCheckCalls.REPORT.name());
       if (!delays || !writes || toHold == 0) {
         return handler.answer(request);
       }

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.keycheck.RemoteKeyCheckClient;
-import org.consulkv.node.sync.RemoteCatalogClient;
-import org.consulkv.node.sync.RemovalClient;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.discovery.removal.RemovalOperations.Held;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The answer of [RemovalClient] on a client agent whose servers do not answer its call.
+/// The answer of [NodeCatalog#held] on a client agent whose servers do not answer its call.
 class RemovalFallbackTest {
   private final FakeCluster cluster = new FakeCluster();
   private final Router router = cluster.router(1, 100);
@@ -25,10 +23,9 @@ class RemovalFallbackTest {
   }
 
   private CompletableFuture<Held> held() {
-    var keyChecks = new RemoteKeyCheckClient(router, "n", () -> "");
-    var catalog = new RemoteCatalogClient(router, () -> "", keyChecks.writer());
     var answer =
-        new RemovalClient("n", catalog, router, Optional.empty(), () -> "").held(List.of("web"));
+        FakeCluster.catalog(FakeCluster.operations(router, Optional.empty(), new RpcMethods()))
+            .held(List.of("web"));
     cluster.time.advance(FakeCluster.HOLD);
     return answer;
   }

@@ -16,13 +16,10 @@ import org.consulkv.ports.LogException.Reason;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.coordinate.NodeCoordinate;
 import org.junit.jupiter.api.Test;
 
 class AntiEntropyTest {
@@ -64,7 +61,7 @@ class AntiEntropyTest {
   @Test
   void pausesALimitedTokenAndWritesOnlyItsLatestState() {
     var limited = new SimulatedAgent();
-    var catalog = new LimitedCatalog(new LeaderCatalogClient(limited.server));
+    var catalog = new LimitedCatalog(limited.catalog);
     limited.started(Runnable::run, catalog);
     catalog.refuses = true;
     limited.service("{\"Name\":\"web\"}");
@@ -81,12 +78,12 @@ class AntiEntropyTest {
     assertThat(catalog.changes - before).as("no removal of what was never written").isEqualTo(1);
   }
 
-  private static final class LimitedCatalog implements CatalogClient {
-    private final CatalogClient catalog;
+  private static final class LimitedCatalog implements AntiEntropy.Catalog {
+    private final NodeCatalog catalog;
     private boolean refuses;
     private int changes;
 
-    LimitedCatalog(CatalogClient catalog) {
+    LimitedCatalog(NodeCatalog catalog) {
       this.catalog = catalog;
     }
 
@@ -99,22 +96,9 @@ class AntiEntropyTest {
     }
 
     @Override
-    public CompletableFuture<CatalogView> view(String node) {
-      return catalog.view(node);
+    public CompletableFuture<CatalogView> view() {
+      return catalog.view();
     }
-
-    @Override
-    public CompletableFuture<Long> awaitEntryChange(String node, long index) {
-      return catalog.awaitEntryChange(node, index);
-    }
-
-    @Override
-    public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
-      return catalog.awaitProxyDefaults(index);
-    }
-
-    @Override
-    public void updateCoordinate(NodeCoordinate coordinate, String token) {}
   }
 
   @Test

@@ -21,7 +21,7 @@ class ProxyDefaultsWatchTest {
   private final SimulatedAgent agent = new SimulatedAgent().started();
   private final ProxyDefaultsWatch watch =
       new ProxyDefaultsWatch(
-          new LeaderCatalogClient(agent.server),
+          agent.catalog,
           agent.time,
           new SeededRandomSource(3),
           Runnable::run,

@@ -1,10 +1,13 @@
 package org.consulkv.node.sync;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.node.router.CallOptions;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.FakeCluster;
 import org.consulkv.server.discovery.catalog.CatalogView;
+import org.consulkv.server.discovery.catalog.CatalogWrites;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -12,12 +15,10 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
-import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.coordinate.NodeCoordinate;
 
 /// Connects a simulated agent to the leader. Requests that were sent arrive even if the agent has
 /// ended; without a leader they wait for a while.
-final class SimulatedCatalog implements CatalogClient {
+final class SimulatedCatalog implements AntiEntropy.Catalog {
   private static final Duration HOLD = Duration.ofSeconds(7);
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -30,24 +31,17 @@ final class SimulatedCatalog implements CatalogClient {
   }
 
   @Override
-  public CompletableFuture<CatalogView> view(String node) {
-    return call(catalog -> catalog.view(node));
-  }
-
-  @Override
-  public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
-    return call(catalog -> catalog.awaitProxyDefaults(index));
+  public CompletableFuture<CatalogView> view() {
+    return call(leader ->
+        leader.read(new SyncReads.View(agent.name), CallOptions.of("")).thenApply(Indexed::value));
   }
 
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String token) {
-    return call(catalog -> catalog.change(command, token));
+    return call(leader -> leader.execute(new CatalogWrites.Change(command, true), token));
   }
 
-  @Override
-  public void updateCoordinate(NodeCoordinate coordinate, String token) {}
-
-  private <T> CompletableFuture<T> call(Function<CatalogClient, CompletableFuture<T>> what) {
+  private <T> CompletableFuture<T> call(Function<Cluster, CompletableFuture<T>> what) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     long endNanos = cluster.time.nanos() + HOLD.toNanos();
     cluster.later(() -> attempt(what, answer, endNanos));
@@ -55,12 +49,10 @@ final class SimulatedCatalog implements CatalogClient {
   }
 
   private <T> void attempt(
-      Function<CatalogClient, CompletableFuture<T>> what,
-      CompletableFuture<T> answer,
-      long endNanos) {
+      Function<Cluster, CompletableFuture<T>> what, CompletableFuture<T> answer, long endNanos) {
     if (cluster.leader().isPresent() && agent.knowsServers()) {
       var _ =
-          what.apply(new LeaderCatalogClient(cluster.leader().get()))
+          what.apply(FakeCluster.alone(cluster.leader().get()))
               .whenComplete(
                   (value, failure) -> cluster.later(() -> answer(answer, value, failure)));
     } else if (cluster.time.nanos() < endNanos) {
@@ -84,10 +76,9 @@ final class SimulatedCatalog implements CatalogClient {
     }
   }
 
-  @Override
-  public CompletableFuture<Long> awaitEntryChange(String node, long index) {
+  CompletableFuture<Long> awaitEntryChange(long index) {
     CompletableFuture<Long> answer = new CompletableFuture<>();
-    poll(new SyncReads.NodeEntry(node), index, answer);
+    poll(new SyncReads.NodeEntry(agent.name), index, answer);
     return answer;
   }
 

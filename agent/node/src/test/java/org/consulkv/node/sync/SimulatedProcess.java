@@ -143,7 +143,8 @@ final class SimulatedProcess implements ClusterMembers {
             () -> 5,
             SyncIntervals.DEFAULT);
     entryWatch =
-        CatalogEntryWatch.start(catalog, name, timers, cluster.randomSource, antiEntropy::syncAll);
+        CatalogEntryWatch.start(
+            catalog::awaitEntryChange, timers, cluster.randomSource, antiEntropy::syncAll);
   }
 
   void register(String service) {

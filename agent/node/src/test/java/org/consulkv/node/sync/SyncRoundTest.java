@@ -22,12 +22,9 @@ import org.consulkv.node.local.SyncPlan.SyncStep;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
-import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
@@ -120,19 +117,9 @@ class SyncRoundTest {
   }
 
   /// Returns the same answer for every change.
-  private record FixedAnswerClient(CompletableFuture<Void> answer) implements CatalogClient {
+  private record FixedAnswerClient(CompletableFuture<Void> answer) implements AntiEntropy.Catalog {
     @Override
-    public CompletableFuture<CatalogView> view(String node) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Long> awaitEntryChange(String node, long index) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Indexed<List<ConfigEntry>>> awaitProxyDefaults(long index) {
+    public CompletableFuture<CatalogView> view() {
       throw new UnsupportedOperationException();
     }
 
@@ -140,8 +127,5 @@ class SyncRoundTest {
     public CompletableFuture<Void> change(CatalogCommand command, String token) {
       return answer;
     }
-
-    @Override
-    public void updateCoordinate(NodeCoordinate coordinate, String token) {}
   }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,18 +99,6 @@ public final class CommandCodec {
         : encode(kindOf(command), command, stamp, List.of());
   }
 
-  /// As [#encode(Command)], without loading the codecs of other capabilities.
-  ///
-  /// @param kinds the codecs of the command's capability
-  public static Bytes encodeOneOf(List<MessageCodec<? extends Command>> kinds, Command command) {
-    for (MessageCodec<? extends Command> kind : kinds) {
-      if (kind.type() == command.getClass()) {
-        return encode(kind, command, null, List.of());
-      }
-    }
-    throw new Invariant.Broken(command.getClass() + " has no codec");
-  }
-
   private static Bytes encode(
       MessageCodec<? extends Command> kind,
       Command command,
@@ -185,25 +172,6 @@ public final class CommandCodec {
     } catch (IOException e) {
       throw new Invariant.Broken("cannot decode a command in the log: " + e.getMessage());
     }
-  }
-
-  /// Decodes a request that has the format of a command. The content is decoded only if the kind is
-  /// expected, so the caller cannot choose the decoder.
-  ///
-  /// @throws IOException if it is malformed, of another kind, or has a field that only servers set
-  public static Command readRequest(Bytes encoded, Set<Class<? extends Command>> expected)
-      throws IOException {
-    CodedInputStream in = CodedInputStream.newInstance(encoded.shared());
-    int number = in.readTag() == KIND << 3 ? in.readUInt32() : 0;
-    MessageCodec<? extends Command> kind = Kinds.BY_NUMBER.get(number);
-    if (kind == null || !expected.contains(kind.type())) {
-      throw new IOException("unexpected command kind " + number);
-    }
-    if (WireFormat.getTagFieldNumber(in.readTag()) != CONTENT
-        || in.readRawVarint32() != encoded.length() - in.getTotalBytesRead()) {
-      throw new IOException("the command has other fields than its kind and content");
-    }
-    return kind.read(new MessageReader(in));
   }
 
   /// Decodes a command that another server sent.

@@ -7,7 +7,6 @@ import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.Command;
@@ -15,7 +14,6 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.ProtobufMessages;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.TestStore;
-import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.codec.CommandGen;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -105,31 +103,6 @@ class CommandCodecTest {
     for (Stamp stamp : stamps) {
       var stamped = new Command.Stamped(delete, stamp);
       assertThat(CommandCodec.decode(CommandCodec.encode(stamped))).isEqualTo(stamped);
-    }
-  }
-
-  @Test
-  void readsARequestOnlyIfItsKindIsExpected() throws IOException {
-    Command delete = new KvCommand.Delete(Key.of("a"));
-    Bytes encoded = CommandCodec.encode(delete);
-
-    assertThat(CommandCodec.readRequest(encoded, Set.of(KvCommand.Delete.class))).isEqualTo(delete);
-    assertThatThrownBy(() -> CommandCodec.readRequest(encoded, Set.of(KvCommand.Set.class)))
-        .hasMessageContaining("unexpected command kind");
-  }
-
-  @Test
-  void refusesARequestWithFieldsThatOnlyServersSet() {
-    Command delete = new KvCommand.Delete(Key.of("a"));
-    Ownership owner = new Ownership(Ownership.Kind.NODE, "n1", "", "");
-
-    for (Bytes forged :
-        List.of(
-            CommandCodec.encode(delete, new Stamp(1, "somebody else", null)),
-            CommandCodec.encode(new AuthorizedCommand(delete, List.of(owner))),
-            CommandCodec.automatic(CommandCodec.encode(delete)))) {
-      assertThatThrownBy(() -> CommandCodec.readRequest(forged, Set.of(KvCommand.Delete.class)))
-          .hasMessageContaining("other fields");
     }
   }
 

@@ -23,21 +23,25 @@ import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
-import org.consulkv.node.keycheck.RemoteKeyCheckClient;
+import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.local.DeferredOutputs;
 import org.consulkv.node.local.LocalAliasSource;
 import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.FencedWriter;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.node.router.Router.RouterConfig;
 import org.consulkv.node.router.RpcRateLimiter;
 import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.CatalogEntryWatch;
-import org.consulkv.node.sync.RemoteCatalogClient;
+import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.server.Server;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.SyntaxFields;
 import org.consulkv.state.catalog.Node;
@@ -107,8 +111,9 @@ final class SimulatedAgent {
             timers,
             Runnable::run);
     register(ServiceWatch.OLD_PORT);
-    var keyChecks = new RemoteKeyCheckClient(router, machine.name(), () -> "");
-    var catalog = new RemoteCatalogClient(router, () -> "", keyChecks.writer());
+    Cluster cluster = operations(router, Optional.empty(), new RpcMethods());
+    var writer = new FencedWriter(cluster, machine.name(), () -> "");
+    var catalog = new NodeCatalog(cluster, writer, machine.name(), () -> "", _ -> {});
     antiEntropy =
         AntiEntropy.start(
             state,
@@ -120,7 +125,15 @@ final class SimulatedAgent {
             SyncIntervals.DEFAULT);
     var _ =
         CatalogEntryWatch.start(
-            catalog, machine.name(), timers, network.random, antiEntropy::syncAll);
+            catalog::awaitEntryChange, timers, network.random, antiEntropy::syncAll);
+  }
+
+  /// All steps of the operations run on the simulation's thread.
+  static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
+    var cluster = new Cluster(router, server, methods, _ -> Runnable::run);
+    cluster.add(NodeCatalog.OPERATIONS);
+    cluster.add(NodeKeyChecks.operations((_, _, _) -> {}));
+    return cluster;
   }
 
   static Router router(

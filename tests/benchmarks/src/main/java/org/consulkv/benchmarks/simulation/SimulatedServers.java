@@ -11,12 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.node.fence.LeaderFences;
-import org.consulkv.node.keycheck.ServerKeyCheckClient;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.Router.Leadership;
-import org.consulkv.node.sync.CatalogRpcHandler;
-import org.consulkv.node.sync.ServerCatalogClient;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
@@ -59,7 +55,6 @@ final class SimulatedServers implements RpcClient {
   private final ServerCpu cpu;
   private final DirectLog<Outcome> log = new DirectLog<>(store);
   private final RpcMethods methods = new RpcMethods();
-  private long term;
 
   /// The calls that each server is working on.
   private final List<Set<Call>> open = new ArrayList<>();
@@ -85,13 +80,7 @@ final class SimulatedServers implements RpcClient {
             ClusterContext.of(members));
     Router router = SimulatedAgent.router(network, self, this, _ -> false, ALWAYS);
 
-    var fences = new LeaderFences(() -> term, network.random);
-    var keyChecks = new ServerKeyCheckClient(server, router, (_, _, _) -> {}, fences);
-    keyChecks.addTo(methods);
-    var catalog =
-        new ServerCatalogClient(
-            server, router, methods.audit(), () -> "", fences, keyChecks.writer());
-    new CatalogRpcHandler(server, catalog).addTo(methods);
+    var _ = SimulatedAgent.operations(router, Optional.of(server), methods);
     methods.on(ServiceWatch.METHOD, request -> ServiceWatch.answer(server, request));
     for (int i = 0; i < Machine.SERVERS; i++) {
       open.add(new LinkedHashSet<>());
@@ -99,7 +88,7 @@ final class SimulatedServers implements RpcClient {
   }
 
   void loseLeader() {
-    term++;
+
     log.lead(false);
   }
 

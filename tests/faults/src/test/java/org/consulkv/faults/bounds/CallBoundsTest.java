@@ -20,18 +20,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.Shard;
-import org.consulkv.faults.bounds.Message.Variant;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.pki.Issuer;
+import org.consulkv.testkit.calls.Message;
+import org.consulkv.testkit.calls.Message.Variant;
+import org.consulkv.testkit.calls.OperationExample;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -131,42 +133,10 @@ class CallBoundsTest {
                       "/v1/catalog/node/load-1?token=" + secret,
                       6,
                       Message.of(3, Message.of())));
-      case "acl.resolve" -> Example.of(READ, secret -> Message.of(1, secret));
-      case "acl.global-token" -> Example.of(READ, secret -> Message.of(1, secret, 2, "dc2"));
       case "acl.changes" ->
-          withVariant(
-              Example.of("acl = \"read\"", secret -> Message.of(1, secret)),
-              (secret, size) ->
-                  Message.of(
-                      1,
-                      secret,
-                      4,
-                      digest(size, i -> Message.of(1, Message.of(1, uuid(i)), 2, HASH))));
+          withDigest(operation(method), i -> Message.of(1, Message.of(1, uuid(i)), 2, HASH));
       case "config.changes" ->
-          withVariant(
-              Example.of(READ, secret -> Message.of(1, secret)),
-              (secret, size) ->
-                  Message.of(
-                      1,
-                      secret,
-                      2,
-                      digest(size, i -> Message.of(2, Integer.toString(i, 36), 3, HASH))));
-      case "catalog.held" -> Example.of(READ, secret -> Message.of(1, "s1", 2, secret));
-      case "catalog.view" -> Example.of(READ, secret -> Message.of(1, "load-1", 4, secret));
-      case "catalog.alias", "catalog.entry", "catalog.proxy-defaults" ->
-          Example.of(READ, secret -> Message.of(1, "load-1", 2, "s1", 4, secret));
-      case "catalog.change" ->
-          Example.of("service \"mine\" {policy=\"write\"}", CallBoundsTest::registration);
-      case "key-checks.assigned" ->
-          Example.of(
-              "node \"load-1\" {policy=\"write\"}",
-              secret -> Message.of(1, "load-1", 2, 1, 4, secret));
-      case "key-checks.report" ->
-          Example.of(
-              "node \"load-1\" {policy=\"write\"}",
-              secret ->
-                  Message.of(
-                      1, "load-1", 2, Message.of(1, "id", 2, "passing", 3, "output"), 4, secret));
+          withDigest(operation(method), i -> Message.of(2, Integer.toString(i, 36), 3, HASH));
       case "maintenance.redeem" ->
           Example.of(
               "node \"load-1\" {policy=\"write\"}",
@@ -176,45 +146,45 @@ class CallBoundsTest {
       case "view.changes" ->
           Example.of(
               READ, secret -> Message.of(1, Message.of(1, 1, 2, "web"), 2, secret, 8, 16 * MIB));
-      case "query.execute" ->
-          Example.of(
-              READ,
-              secret ->
-                  Message.of(
-                      1,
-                      Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")),
-                      4,
-                      secret));
       case "auto-encrypt.sign" ->
           Example.of(
               "node \"n\" {policy=\"write\"}",
               secret -> Message.of(1, "n", 2, secret, 3, publicKey));
-      case "connect.roots", "cluster.describe" -> Example.of(READ, _ -> Message.of());
-      case "connect.sign" ->
-          Example.of(
-              "service \"mine\" {policy=\"write\"}",
-              secret -> Message.of(1, secret, 2, "mine", 3, publicKey));
-      case "connect.sign-intermediate" ->
-          Example.of(
-              "operator = \"write\"", secret -> Message.of(1, secret, 2, "ec", 3, publicKey));
-      case "members.is-agent" ->
-          Example.of("operator = \"write\"", secret -> Message.of(1, secret, 2, "load-1"));
+      case "cluster.describe" -> Example.of(READ, _ -> Message.of());
       case "load.callers", "vitals.examine" ->
           Example.of("operator = \"read\"", secret -> Message.of(1, secret));
       case "keyring" -> Example.of("keyring = \"read\"", secret -> Message.of(1, 1, 5, secret));
-      default -> throw new AssertionError("add an example of " + method + " to this test");
+      default -> operation(method);
     };
   }
 
-  /// Adds a variant that is always sent.
-  private static Example withVariant(
-      Example example, BiFunction<String, Integer, Message> variant) {
+  private Example operation(String method) {
+    Function<String, OperationExample> example =
+        secret ->
+            OperationExample.of(
+                    method,
+                    new OperationExample.Subjects(
+                        secret, "load-1", "s1", "load/", Bytes.owning(publicKey)))
+                .orElseThrow(() -> new AssertionError("add " + method + " to OperationExample"));
+    String rules = example.apply("").rules();
+    return Example.of(
+        rules.isEmpty() ? READ : rules,
+        secret -> OperationExample.call(secret, example.apply(secret).operation()));
+  }
+
+  /// Adds a variant that is always sent: the greatest digest of a replica.
+  private static Example withDigest(Example example, IntFunction<Message> entry) {
     return new Example(
         example.rules(),
         example.request(),
         secret ->
             Stream.concat(
-                    Stream.of(new Variant("digest", size -> variant.apply(secret, size).encode())),
+                    Stream.of(
+                        new Variant(
+                            "digest",
+                            size ->
+                                OperationExample.call(secret, Message.of(1, digest(size, entry)))
+                                    .encode())),
                     example.variants().apply(secret).stream())
                 .toList());
   }
@@ -233,46 +203,14 @@ class CallBoundsTest {
     return ByteBuffer.allocate(9).put((byte) (1 << 3 | 1)).putLong(high).array();
   }
 
-  private static Message command(int kind, Message content) {
-    return Message.of(1, kind, 3, content);
-  }
-
-  private static Message registration(String secret) {
-    Message service =
-        Message.of(1, "load-1", 2, "mine", 3, "mine", 16, Message.of(2, Message.of()));
-    Message check = Message.of(1, "load-1", 2, "mine", 7, "mine", 15, Message.of());
-    return Message.of(
-        3,
-        secret,
-        1,
-        command(30, Message.of(1, Message.of(2, "load-1"), 2, 1, 3, service, 4, check)));
-  }
-
   static Message question(String secret) {
     String question = "\0\1\0\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1";
     Message config = Message.of(5, 1, 10, 3, 15, Message.of());
     return Message.of(1, question, 2, 1, 3, "\n\0\0\t", 5, secret, 7, "consul.", 8, config);
   }
 
-  /// The kind of the command selects its decoder.
-  @Test
-  @Order(1)
-  void survivesADeepCommandOfAnyKind() throws IOException {
-    byte[] deep = Message.deep(MIB);
-    try (var connection = new CallConnection(port(), "catalog.change")) {
-      for (int kind = 0; kind < 128; kind++) {
-        connection.send(Message.of(1, command(kind, Message.of(1, Message.of(3, deep)))).encode());
-        assertThat(connection.answer(ANSWER))
-            .as("kind " + kind)
-            .isNotEmpty()
-            .doesNotContain("internal error");
-      }
-    }
-    assertHealthy("deep commands");
-  }
-
   @TestFactory
-  @Order(2)
+  @Order(1)
   Stream<DynamicTest> answersOtherClientsDuringAnyCall() {
     String only = System.getProperty("faults.methods", ".*");
     List<String> selected =
@@ -284,7 +222,7 @@ class CallBoundsTest {
   }
 
   @Test
-  @Order(3)
+  @Order(2)
   void startsAgainWithWhatItStored() {
     server.restart();
   }
@@ -305,7 +243,7 @@ class CallBoundsTest {
     String token = server.token(example.rules());
     assertThat(call(method, example.request().apply(token), ANSWER))
         .doesNotStartWith(REFUSED)
-        .doesNotContain("Permission denied")
+        .doesNotContain("Permission denied", "BAD_REQUEST", "REFUSED", "FORBIDDEN")
         .isNotEqualTo(WAITING);
     for (String secret : List.of("", token)) {
       List<Variant> variants = new ArrayList<>(example.variants().apply(secret));

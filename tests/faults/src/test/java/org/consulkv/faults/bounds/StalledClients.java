@@ -15,6 +15,7 @@ import org.consulkv.faults.consul.ConsulConnection;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
 import org.consulkv.faults.node.Node;
+import org.consulkv.testkit.calls.Message;
 
 /// Connections that send requests, read nothing, and stay open until [#close]. An agent may close
 /// them earlier, so failed writes are ignored.

@@ -16,6 +16,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.GrpcWire;
 import org.consulkv.faults.consul.RecordedCall;
@@ -25,6 +26,8 @@ import org.consulkv.faults.node.Host;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
+import org.consulkv.testkit.calls.Message;
+import org.consulkv.testkit.calls.OperationExample;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
@@ -46,7 +49,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 ///
 /// The routes come from the OpenAPI document, our calls from the server's log, and Consul's calls
 /// from the recording. A new route is covered automatically; a new call fails this test until
-/// [#waitingCall] knows it.
+/// [OperationExample] or [#waitingCall] knows it.
 ///
 /// The agents use access control but no TLS, unless `-Dfaults.secure=true` is set.
 @Isolated
@@ -79,11 +82,11 @@ class WaiterBoundsTest {
   private static final String LIMITS =
       "{ http_max_conns_per_client = 15000 rpc_max_conns_per_client = 5000 }";
 
-  /// The methods with short responses that follow at once, and those that only servers call.
+  /// The methods other than remote operations that have short, immediate responses, and those that
+  /// only servers call.
   private static final String OTHER_METHODS =
-      "acl.(global-token|resolve)|auto-encrypt.sign|catalog.(change|held)|connect.sign.*"
-          + "|key-checks..*report|keyring|load.callers|maintenance..*redeem|members.is-agent"
-          + "|vitals.examine|(cluster|consul|raft|takeover)[.].*";
+      "auto-encrypt.sign|keyring|load.callers|maintenance..*redeem|vitals.examine"
+          + "|(cluster|consul|raft|takeover)[.].*";
 
   private LoadedServer server;
   private Node client;
@@ -296,25 +299,21 @@ class WaiterBoundsTest {
                 "/v1/kv/%s?recurse&index=%d&token=%s".formatted(prefix(i), index, token);
             return Message.of(1, "GET", 2, target, 6, Message.of(3, Message.of()));
           });
-      case "catalog.view", "catalog.alias", "catalog.entry", "catalog.proxy-defaults" ->
-          Optional.of(_ -> Message.of(1, "load-1", 2, "s1", 3, index, 4, token));
-      case "key-checks.assigned", "key-checks.server-assigned" ->
-          Optional.of(i -> Message.of(1, "load-1", 2, i, 4, token));
       case "dns" -> Optional.of(_ -> CallBoundsTest.question(token));
       case "dns.watch" -> Optional.of(_ -> Message.of(1, CallBoundsTest.question(token), 2, index));
-      case "query.execute" ->
-          Optional.of(_ ->
-              Message.of(
-                  1,
-                  Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")),
-                  4,
-                  token));
-      case "connect.roots" -> Optional.of(_ -> Message.of(4, index));
-      case "acl.changes" -> Optional.of(_ -> Message.of(1, token, 2, 1, 3, 1));
-      case "config.changes" -> Optional.of(_ -> Message.of(1, token, 3, 1));
       default -> {
-        assertThat(method).as("add the method to this test").matches(OTHER_METHODS);
-        yield Optional.empty();
+        IntFunction<Optional<OperationExample>> example =
+            i ->
+                OperationExample.of(
+                    method,
+                    new OperationExample.Subjects(token, "load-1", "s1", prefix(i), Bytes.EMPTY));
+        if (example.apply(0).isEmpty()) {
+          assertThat(method).as("add the method to OperationExample").matches(OTHER_METHODS);
+        }
+        yield example
+            .apply(0)
+            .filter(OperationExample::readsState)
+            .map(_ -> i -> example.apply(i).orElseThrow().blocking(token, index));
       }
     };
   }

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
@@ -20,11 +21,13 @@ import org.consulkv.state.catalog.Check;
 import org.consulkv.state.radix.WatchSet;
 
 /// Reads the checks of a node, or of a service on it, for an alias check. The result is empty if
-/// the target does not exist. It has only the worst check, so its size does not grow with the
-/// target.
+/// the target does not exist. It has only the id, status and the start of the name and output of
+/// the worst check, so its size does not grow with the target.
 ///
 /// @param serviceId empty for the node itself
 public record AliasTarget(String node, String serviceId) implements Read<Optional<List<Check>>> {
+  private static final int MAX_TEXT_CHARS = 16_384;
+
   @Override
   public Permission permission(Context context) {
     return AgentPermissions.toReadNode(node);
@@ -55,6 +58,9 @@ public record AliasTarget(String node, String serviceId) implements Read<Optiona
     return checks.stream()
         .filter(check -> FoldedName.same(check.serviceId(), serviceId))
         .max(Comparator.comparingInt(AliasTarget::severity))
+        .map(check ->
+            Check.of(node, check.id(), Quoting.abbreviate(check.name(), MAX_TEXT_CHARS), "")
+                .withResult(check.status(), Quoting.abbreviate(check.output(), MAX_TEXT_CHARS)))
         .stream()
         .toList();
   }

@@ -95,29 +95,4 @@ public final class SyncReads {
           .orElseGet(() -> state.indexed(state.lastIndex(CatalogTables.NODES), false));
     }
   }
-
-  /// Fails unless the caller may write some node or service. It precedes the decoding of a long
-  /// change.
-  public record MayWrite() implements Read<Boolean> {
-    /// As for [CatalogWrites.Change#isEssential].
-    @Override
-    public boolean isEssential(Context context) {
-      return true;
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return AgentPermissions.WRITE_ANY;
-    }
-
-    @Override
-    public ResultFilter<Boolean> filter() {
-      return ResultFilter.none();
-    }
-
-    @Override
-    public Indexed<Boolean> evaluate(ReadContext context) {
-      return new Indexed<>(context.snapshot().index(), true);
-    }
-  }
 }

@@ -15,6 +15,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
@@ -30,7 +31,7 @@ public final class RemovalOperations {
   /// @param maxHold the agent deregisters an instance nevertheless when it is overdue by this much
   public record Held(List<String> services, Duration maxHold) {
     public static final Held NONE = new Held(List.of(), Duration.ZERO);
-    private static final Duration UNLIMITED = Duration.ofMillis(Long.MAX_VALUE);
+    private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
     public Held {
       services = List.copyOf(services);
@@ -48,6 +49,16 @@ public final class RemovalOperations {
   /// the caller may not read, the answer is whether the brake holds any instances.
   public record HeldServices(List<String> services) implements Action<Held> {
     public static final int MAX_SERVICES = 32;
+
+    @Override
+    public boolean isQuery() {
+      return true;
+    }
+
+    @Override
+    public Placement placement() {
+      return Placement.LEADER;
+    }
 
     @Override
     public void validate() {

@@ -28,6 +28,9 @@ public interface CaClient {
   /// @param caIndex the authority's ModifyIndex at that time
   record Signed(List<String> chain, String uri, String signerId, long caIndex) {
     public Signed {
+      if (chain.isEmpty()) {
+        throw new IllegalArgumentException("malformed certificate message");
+      }
       chain = List.copyOf(chain);
     }
   }

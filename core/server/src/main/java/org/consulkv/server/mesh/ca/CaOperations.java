@@ -60,6 +60,30 @@ public final class CaOperations {
     }
   }
 
+  /// As [GetOrCreate], but empty if there is no authority. Unless it is the known one, the index of
+  /// the result is above that of the state, so that a blocking query does not wait.
+  ///
+  /// @param known the ModifyIndex of the authority that the caller has
+  public record Latest(long known) implements Read<Optional<ServiceCa>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.NONE;
+    }
+
+    @Override
+    public ResultFilter<Optional<ServiceCa>> filter() {
+      return ResultFilter.none();
+    }
+
+    @Override
+    public Indexed<Optional<ServiceCa>> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      Optional<ServiceCa> found = ServiceCaTable.get(state, context.watches()).value();
+      boolean isKnown = found.filter(ca -> ca.modifyIndex() == known).isPresent();
+      return state.indexed(isKnown ? 0 : state.index() + 1, found.map(GetOrCreate::forAgents));
+    }
+  }
+
   /// Returns the public part of the authority and its rate limit. Creates it if there is none.
   public record GetOrCreate() implements Action<ServiceCa> {
     @Override
@@ -144,8 +168,16 @@ public final class CaOperations {
     }
   }
 
+  /// A signature changes nothing, so any server can make it, with the current roots and tokens.
+  public interface Signing extends Action<CaClient.Signed> {
+    @Override
+    default boolean isQuery() {
+      return true;
+    }
+  }
+
   /// As [CaClient#signLeaf].
-  public record SignLeaf(String service, Bytes publicKey) implements Action<CaClient.Signed> {
+  public record SignLeaf(String service, Bytes publicKey) implements Signing {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.SERVICE, Access.WRITE, service);
@@ -177,8 +209,7 @@ public final class CaOperations {
   }
 
   /// As [CaClient#signIntermediate].
-  public record SignIntermediate(String keyType, Bytes publicKey)
-      implements Action<CaClient.Signed> {
+  public record SignIntermediate(String keyType, Bytes publicKey) implements Signing {
     @Override
     public Permission permission(Context context) {
       return Permission.OPERATOR_WRITE;

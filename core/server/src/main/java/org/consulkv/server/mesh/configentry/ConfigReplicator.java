@@ -8,6 +8,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.log.LocalReplica;
+import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.configentry.ConfigCommand.Replicate;
 import org.consulkv.state.configentry.ConfigQueries;
@@ -33,7 +34,7 @@ public final class ConfigReplicator implements AutoCloseable {
       Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
   private final LocalReplica local;
-  private final Primary primary;
+  private final RemoteReader primary;
   private final Supplier<String> token;
   private final PeriodicTask task;
   private final Executor worker;
@@ -41,20 +42,14 @@ public final class ConfigReplicator implements AutoCloseable {
   private volatile boolean healthy;
   private volatile long index;
 
-  /// The servers of the primary datacenter.
-  public interface Primary {
-    /// Returns the next changes for a replica, with the index of the primary datacenter's entries.
-    ///
-    /// @param blocks whether to wait for a change if there is no difference
-    /// @param digest called only after the token was checked, because decoding it needs much memory
-    CompletableFuture<Indexed<Replicate>> changes(
-        String token, Supplier<ConfigDigest> digest, boolean blocks);
-  }
-
   /// @param token returns the secret of the replication token; empty if there is none
   /// @param worker hashes the entries
   public ConfigReplicator(
-      LocalReplica local, Primary primary, Supplier<String> token, Timers timers, Executor worker) {
+      LocalReplica local,
+      RemoteReader primary,
+      Supplier<String> token,
+      Timers timers,
+      Executor worker) {
     this.local = local;
     this.primary = primary;
     this.token = token;
@@ -86,7 +81,8 @@ public final class ConfigReplicator implements AutoCloseable {
     }
     boolean blocks = round.followsSuccess() && healthy && upToDate;
     return CompletableFuture.supplyAsync(() -> ConfigDigest.of(local.reads().snapshot()), worker)
-        .thenCompose(digest -> primary.changes(token.get(), () -> digest, blocks))
+        .thenCompose(digest ->
+            primary.read(new CompareEntries(digest), token.get(), RemoteReader.comparing(blocks)))
         .thenComposeAsync(this::apply, worker)
         .thenApply(this::succeeded);
   }

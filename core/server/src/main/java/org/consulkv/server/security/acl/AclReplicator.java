@@ -14,10 +14,11 @@ import org.consulkv.ports.loop.PeriodicTask.Round;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.CommandProposer;
+import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.settings.AclSettings;
-import org.consulkv.server.security.acl.PrimaryDatacenter.Changes;
-import org.consulkv.server.security.acl.PrimaryDatacenter.ChangesRequest;
-import org.consulkv.server.security.acl.PrimaryDatacenter.Indexes;
+import org.consulkv.server.security.acl.ReplicationReads.Changes;
+import org.consulkv.server.security.acl.ReplicationReads.Indexes;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,7 @@ public final class AclReplicator {
       @Nullable Instant lastError,
       String lastErrorMessage) {}
 
-  private record Source(PrimaryDatacenter primary, Supplier<String> token, Executor worker) {}
+  private record Source(RemoteReader primary, Supplier<String> token, Executor worker) {}
 
   public AclReplicator(
       CommandProposer writes,
@@ -88,8 +89,7 @@ public final class AclReplicator {
   ///
   /// @param token returns the secret of the replication token; empty if there is none
   /// @param worker hashes the entries
-  public synchronized void connect(
-      PrimaryDatacenter primary, Supplier<String> token, Executor worker) {
+  public synchronized void connect(RemoteReader primary, Supplier<String> token, Executor worker) {
     source = new Source(primary, token, worker);
     restart();
   }
@@ -120,17 +120,21 @@ public final class AclReplicator {
   private CompletableFuture<Duration> replicate(Round round) {
     Source from = Objects.requireNonNull(source);
     boolean blocks = round.followsSuccess() && upToDate;
-    return CompletableFuture.supplyAsync(() -> request(from.token().get(), blocks), from.worker())
-        .thenCompose(from.primary()::changes)
+    return CompletableFuture.completedFuture(from)
+        .thenComposeAsync(_ -> compare(from, blocks), from.worker())
         .thenCompose(changes -> apply(round, changes))
         .thenApply(changes -> succeeded(round, changes));
   }
 
-  private ChangesRequest request(String secret, boolean blocks) {
+  private CompletableFuture<Changes> compare(Source from, boolean blocks) {
+    String secret = from.token().get();
     if (secret.isEmpty()) {
       throw new ApiException(ErrorKind.REFUSED, "acl.tokens.replication is not set");
     }
-    return new ChangesRequest(secret, withTokens, blocks, ReplicaDigest.of(snapshots.get()));
+    var read = new ReplicationReads.Compare(ReplicaDigest.of(snapshots.get()), withTokens);
+    return from.primary()
+        .read(read, secret, RemoteReader.comparing(blocks))
+        .thenApply(Indexed::value);
   }
 
   private CompletableFuture<Changes> apply(Round round, Changes changes) {

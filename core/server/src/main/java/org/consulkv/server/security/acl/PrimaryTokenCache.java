@@ -13,11 +13,11 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.settings.AclSettings;
-import org.consulkv.server.security.acl.PrimaryDatacenter.GlobalToken;
-import org.consulkv.server.security.acl.PrimaryDatacenter.TokenRequest;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.ChangeSignal;
 import org.consulkv.state.radix.WatchSet;
@@ -45,7 +45,7 @@ public final class PrimaryTokenCache implements AutoCloseable {
   /// Anybody can send secrets, so those that are not known to exist have lower limits.
   static final int MAX_UNCONFIRMED = 4_096;
 
-  private final PrimaryDatacenter primary;
+  private final RemoteReader primary;
   private final Clock clock;
   private final Timers timers;
   private final AclSettings settings;
@@ -74,15 +74,14 @@ public final class PrimaryTokenCache implements AutoCloseable {
   }
 
   /// @param settings of a secondary datacenter
-  public PrimaryTokenCache(
-      PrimaryDatacenter primary, Clock clock, Timers timers, AclSettings settings) {
+  public PrimaryTokenCache(RemoteReader primary, Clock clock, Timers timers, AclSettings settings) {
     this(primary, clock, timers, settings, HeapShare.PRIMARY_TOKENS::bytes);
   }
 
   /// @param limitBytes maximum memory of the rules; beyond it, the least recently used tokens are
   ///   removed
   PrimaryTokenCache(
-      PrimaryDatacenter primary,
+      RemoteReader primary,
       Clock clock,
       Timers timers,
       AclSettings settings,
@@ -168,8 +167,13 @@ public final class PrimaryTokenCache implements AutoCloseable {
     }
     AsyncErrors.whenDone(
         AsyncErrors.attempt(() ->
-            primary.resolve(
-                new TokenRequest(secret, settings.datacenter(), settings.allowByDefault()))),
+                primary.read(
+                    new ReplicationReads.FindToken(
+                        secret, settings.datacenter(), settings.allowByDefault()),
+                    "",
+                    QueryOptions.DEFAULT))
+            .thenApply(found ->
+                found.value().map(it -> new Compiled(it.token(), it.permissions().compile()))),
         (found, failure) -> {
           Optional<ChangeSignal> change =
               failure == null ? answered(secret, entry, found) : failed(secret, entry, failure);
@@ -182,8 +186,10 @@ public final class PrimaryTokenCache implements AutoCloseable {
     return done;
   }
 
+  private record Compiled(Token token, Authorizer authorizer) {}
+
   private synchronized Optional<ChangeSignal> answered(
-      String secret, Entry entry, Optional<GlobalToken> found) {
+      String secret, Entry entry, Optional<Compiled> found) {
     reachable = true;
     if (found.isEmpty() || isIdle(entry, MAX_IDLE)) {
       return remove(secret, entry);

@@ -22,18 +22,22 @@ import org.consulkv.state.acl.Token;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
 
-/// The hashes of the policies, roles and global tokens that a datacenter stores, by id.
-public record ReplicaDigest(
-    Map<AclId, Bytes> policies, Map<AclId, Bytes> roles, Map<AclId, Bytes> tokens) {
+/// The hashes of the policies, roles and global tokens that a datacenter stores.
+public record ReplicaDigest(List<Hash> policies, List<Hash> roles, List<Hash> tokens) {
   /// Limits that keep a command well below the largest one that the log accepts.
   private static final int MAX_ENTRY_BYTES = 512 * 1024;
 
   private static final int MAX_DELETIONS = 4_096;
 
-  public ReplicaDigest {
-    policies = Map.copyOf(policies);
-    roles = Map.copyOf(roles);
-    tokens = Map.copyOf(tokens);
+  private static final int HASH_BYTES = 32;
+
+  /// A hash must have its full length, so that a request cannot have many more entries than bytes.
+  public record Hash(AclId id, Bytes hash) {
+    public Hash {
+      if (hash.length() != HASH_BYTES) {
+        throw new IllegalArgumentException("a hash has " + hash.length() + " bytes");
+      }
+    }
   }
 
   static ReplicaDigest of(Snapshot state) {
@@ -45,7 +49,7 @@ public record ReplicaDigest(
   ///
   /// If that takes several commands, revocations come first, entries come before those that link to
   /// them, and policies and roles are deleted last: a missing policy could be one that denies.
-  public PrimaryDatacenter.Changes changesTo(Snapshot primary, boolean withTokens) {
+  public ReplicationReads.Changes changesTo(Snapshot primary, boolean withTokens) {
     Map<AclId, AclEntry> newPolicies = policiesOf(primary);
     Map<AclId, AclEntry> newRoles = rolesOf(primary);
     Map<AclId, AclEntry> newTokens = withTokens ? tokensOf(primary) : Map.of();
@@ -64,10 +68,10 @@ public record ReplicaDigest(
         command.deletedTokens().size()
             + command.deletedRoles().size()
             + command.deletedPolicies().size();
-    return new PrimaryDatacenter.Changes(
+    return new ReplicationReads.Changes(
         command,
         allEntries && deletions < MAX_DELETIONS,
-        new PrimaryDatacenter.Indexes(
+        new ReplicationReads.Indexes(
             Math.max(1, primary.lastIndex(AclTables.POLICIES)),
             Math.max(1, primary.lastIndex(AclTables.ROLES)),
             withTokens ? primary.lastIndex(AclTables.TOKENS) : 0));
@@ -84,7 +88,9 @@ public record ReplicaDigest(
     return entries;
   }
 
-  private static List<AclEntry> changed(Map<AclId, Bytes> stored, Map<AclId, AclEntry> wanted) {
+  private static List<AclEntry> changed(List<Hash> hashes, Map<AclId, AclEntry> wanted) {
+    Map<AclId, Bytes> stored = new HashMap<>();
+    hashes.forEach(each -> stored.put(each.id(), each.hash()));
     return wanted.entrySet().stream()
         .filter(entry ->
             !entry.getValue().hash().equals(stored.getOrDefault(entry.getKey(), Bytes.EMPTY)))
@@ -92,17 +98,18 @@ public record ReplicaDigest(
         .toList();
   }
 
-  private static List<AclId> deleted(Map<AclId, Bytes> stored, Map<AclId, AclEntry> wanted) {
-    return stored.keySet().stream()
+  private static List<AclId> deleted(List<Hash> stored, Map<AclId, AclEntry> wanted) {
+    return stored.stream()
+        .map(Hash::id)
         .filter(id -> !wanted.containsKey(id))
         .limit(MAX_DELETIONS)
         .toList();
   }
 
-  private static Map<AclId, Bytes> hashes(Map<AclId, AclEntry> entries) {
-    Map<AclId, Bytes> hashes = new HashMap<>();
-    entries.forEach((id, entry) -> hashes.put(id, entry.hash()));
-    return hashes;
+  private static List<Hash> hashes(Map<AclId, AclEntry> entries) {
+    return entries.entrySet().stream()
+        .map(it -> new Hash(it.getKey(), it.getValue().hash()))
+        .toList();
   }
 
   private static Map<AclId, AclEntry> policiesOf(Snapshot state) {

@@ -1,4 +1,4 @@
-/// The operations with which secondary datacenters replicate access control from the primary one.
+/// The status of the replication of access control to secondary datacenters.
 @NullMarked
 package org.consulkv.server.security.replication;
 

@@ -122,7 +122,6 @@ class TokenLimiterTest {
     assertThat(change(register, false).exceptionNow()).hasMessageContaining("rate limit exceeded");
 
     assertThat(read(new SyncReads.View("web"))).isCompleted();
-    assertThat(read(new SyncReads.MayWrite())).isCompleted();
     assertThat(change(new Deregister("web", "s", ""), true)).isCompleted();
     assertThat(change(register, true)).isCompleted();
   }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.acl.AclEntry;
@@ -253,11 +254,14 @@ class AclReplicatorTest {
 
   @Test
   void thePrimaryAdmitsOnlyTokensThatMayReadAccessControl() {
-    var source = servers.source;
+    var compare =
+        new ReplicationReads.Compare(new ReplicaDigest(List.of(), List.of(), List.of()), false);
 
-    assertThat(source.admit(servers.token("acl = \"read\"").secret())).isCompleted();
+    assertThat(
+            servers.read(compare, servers.token("acl = \"read\"").secret(), QueryOptions.DEFAULT))
+        .isCompleted();
     AclServer.assertRefused(
-        source.admit(servers.token(READ).secret()),
+        servers.read(compare, servers.token(READ).secret(), QueryOptions.DEFAULT),
         "Permission denied: the replication token lacks acl:read");
   }
 }

@@ -8,7 +8,6 @@ import java.util.OptionalLong;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
-import org.consulkv.server.mesh.configentry.ConfigReplicationSource;
 import org.consulkv.server.mesh.configentry.ConfigReplicator;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;
@@ -23,7 +22,7 @@ class ConfigReplicatorTest {
   private final ConfigReplicator replicator =
       new ConfigReplicator(
           servers.secondary.localReplica(),
-          new ConfigReplicationSource(servers.primary.gateway(), Runnable::run),
+          servers,
           () -> servers.replicationToken,
           servers.time,
           Runnable::run);

@@ -1,10 +1,10 @@
 package org.consulkv.server.security.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.acl.AclEntry;
@@ -14,7 +14,7 @@ import org.consulkv.state.acl.Token;
 import org.junit.jupiter.api.Test;
 
 class ReplicaDigestTest {
-  private static final ReplicaDigest EMPTY = new ReplicaDigest(Map.of(), Map.of(), Map.of());
+  private static final ReplicaDigest EMPTY = new ReplicaDigest(List.of(), List.of(), List.of());
 
   private final AclServer primary = new AclServer();
 
@@ -32,7 +32,7 @@ class ReplicaDigestTest {
   void sendsAnEntryAloneIfItIsLargerThanABatch() {
     primary.writes.createPolicy("a", "x".repeat(600_000), "", List.of()).join();
 
-    PrimaryDatacenter.Changes changes = EMPTY.changesTo(primary.state(), true);
+    ReplicationReads.Changes changes = EMPTY.changesTo(primary.state(), true);
 
     assertThat(changes.command().entries())
         .map(entry -> ((Policy) entry).name())
@@ -41,17 +41,23 @@ class ReplicaDigestTest {
   }
 
   @Test
+  void refusesAShortHash() {
+    assertThatThrownBy(() -> new ReplicaDigest.Hash(new AclId(new UUID(7, 1)), Bytes.EMPTY))
+        .hasMessageContaining("a hash has 0 bytes");
+  }
+
+  @Test
   void isIncompleteWhileDeletionsOfAnyKindRemain() {
-    Map<AclId, Bytes> many = new HashMap<>();
+    List<ReplicaDigest.Hash> many = new ArrayList<>();
     for (int i = 0; i < 4_097; i++) {
-      many.put(new AclId(new UUID(7, i)), Bytes.EMPTY);
+      many.add(new ReplicaDigest.Hash(new AclId(new UUID(7, i)), Bytes.owning(new byte[32])));
     }
 
     assertThat(
             List.of(
-                new ReplicaDigest(many, Map.of(), Map.of()),
-                new ReplicaDigest(Map.of(), many, Map.of()),
-                new ReplicaDigest(Map.of(), Map.of(), many)))
+                new ReplicaDigest(many, List.of(), List.of()),
+                new ReplicaDigest(List.of(), many, List.of()),
+                new ReplicaDigest(List.of(), List.of(), many)))
         .noneMatch(replica -> replica.changesTo(primary.state(), true).complete());
     assertThat(EMPTY.changesTo(primary.state(), true).complete()).isTrue();
   }

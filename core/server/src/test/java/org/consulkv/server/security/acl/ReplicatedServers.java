@@ -5,20 +5,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
-import org.consulkv.server.security.acl.PrimaryDatacenter.Changes;
-import org.consulkv.server.security.acl.PrimaryDatacenter.ChangesRequest;
-import org.consulkv.server.security.acl.PrimaryDatacenter.GlobalToken;
-import org.consulkv.server.security.acl.PrimaryDatacenter.TokenRequest;
-import org.consulkv.server.security.replication.ReplicationSource;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.Token;
@@ -28,7 +29,7 @@ import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 
 /// The leaders of a primary and a secondary datacenter on one thread, in virtual time.
-final class ReplicatedServers implements PrimaryDatacenter {
+final class ReplicatedServers implements RemoteReader {
   static final String ROOT = "root";
   static final Duration TTL = Duration.ofSeconds(30);
 
@@ -39,11 +40,10 @@ final class ReplicatedServers implements PrimaryDatacenter {
   String replicationToken = ROOT;
   boolean reachable = true;
   int calls;
-  final ReplicationSource source;
 
   ReplicatedServers(boolean replicatesTokens, String downPolicy) {
     primary = start(new AclSettings(true, false, "dc1", ROOT));
-    source = new ReplicationSource(primary.config().acl(), primary.gateway(), Runnable::run);
+
     settings =
         new AclSettings(
             true,
@@ -73,14 +73,18 @@ final class ReplicatedServers implements PrimaryDatacenter {
   }
 
   @Override
-  public CompletableFuture<Changes> changes(ChangesRequest request) {
-    return source.changes(request).thenApply(this::deliver);
-  }
-
-  @Override
-  public CompletableFuture<Optional<GlobalToken>> resolve(TokenRequest request) {
-    calls++;
-    return source.resolve(request).thenApply(this::deliver);
+  public <T> CompletableFuture<Indexed<T>> read(Read<T> read, String token, QueryOptions options) {
+    if (read instanceof ReplicationReads.FindToken) {
+      calls++;
+    }
+    QueryOptions fromNow =
+        options.blocks()
+            ? options.blocking(primary.replica().index(), Duration.ofNanos(options.waitNanos()))
+            : options;
+    return primary
+        .gateway()
+        .read(Envelope.of(token, RpcPeer.SELF, Runnable::run), read, fromNow)
+        .thenApply(this::deliver);
   }
 
   private <T> T deliver(T answer) {

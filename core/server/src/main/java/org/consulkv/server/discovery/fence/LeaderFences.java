@@ -1,4 +1,4 @@
-package org.consulkv.node.fence;
+package org.consulkv.server.discovery.fence;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +12,8 @@ import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
 
 /// The current fence of each node: a random number that its agent's writes must carry. Fences are
 /// not replicated. A leader that does not know one refuses the write, and the agent gets a new one.
@@ -40,7 +42,7 @@ public final class LeaderFences {
   }
 
   /// Revokes the node's fence at once, and returns a new one when its running writes have ended.
-  public CompletableFuture<Long> renew(String node) {
+  CompletableFuture<Long> renew(String node) {
     Bytes key = key(node);
     long currentTerm = term.getAsLong();
     long value = 1 + randomSource.below(Long.MAX_VALUE);
@@ -56,10 +58,10 @@ public final class LeaderFences {
     }
   }
 
-  /// Starts the write if its fence is current. Otherwise fails with a [StaleFenceException].
+  /// Starts the write if its fence is current. Otherwise fails with the kind `CONFLICT`.
   @SuppressWarnings("CollectionUndefinedEquality") // each write has its own future
-  public CompletableFuture<Void> admit(
-      String node, long value, Supplier<CompletableFuture<Void>> write) {
+  public <T> CompletableFuture<T> admit(
+      String node, long value, Supplier<CompletableFuture<T>> write) {
     if (value == NONE) {
       return write.get();
     }
@@ -70,12 +72,15 @@ public final class LeaderFences {
     synchronized (this) {
       Fence fence = fences.get(key);
       if (fence == null || fence.value() != value || fence.term() != currentTerm) {
-        return CompletableFuture.failedFuture(new StaleFenceException());
+        return CompletableFuture.failedFuture(
+            new ApiException(
+                ErrorKind.CONFLICT,
+                "the leader has changed, or another agent writes under this node name"));
       }
       running = fence.running();
       running.add(ended);
     }
-    CompletableFuture<Void> result = AsyncErrors.attempt(write);
+    CompletableFuture<T> result = AsyncErrors.attempt(write);
     AsyncErrors.whenDone(
         result,
         (_, _) -> {

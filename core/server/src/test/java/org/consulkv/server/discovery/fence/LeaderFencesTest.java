@@ -1,4 +1,4 @@
-package org.consulkv.node.fence;
+package org.consulkv.server.discovery.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,68 +1,68 @@
-package org.consulkv.http;
+package org.consulkv.node.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.AclConfig;
-import org.consulkv.config.AclTokensConfig;
-import org.consulkv.node.acl.AclCalls;
-import org.consulkv.node.acl.RemoteTokens;
+import org.consulkv.node.router.Reply;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.Access;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.PortableRules;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.engine.view.Provenance;
+import org.consulkv.server.security.acl.ResolveToken.Resolution;
 import org.consulkv.server.security.acl.RuleParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RemoteTokensTest {
-  private static final Bytes READS = permission("read");
-  private static final Bytes WRITES = permission("write");
+  private static final CompletableFuture<Reply<Resolution>> READS = permission("read");
+  private static final CompletableFuture<Reply<Resolution>> WRITES = permission("write");
 
-  private Bytes answer = READS;
+  private CompletableFuture<Reply<Resolution>> answer = READS;
   private boolean reachable = true;
   private int asked;
   private long nanos;
 
-  private static Bytes permission(String access) {
+  private static CompletableFuture<Reply<Resolution>> permission(String access) {
     return permission(access, Duration.ZERO);
   }
 
-  private static Bytes permission(String access, Duration expiresIn) {
+  private static CompletableFuture<Reply<Resolution>> permission(
+      String access, Duration expiresIn) {
     var rules = List.copyOf(RuleParser.parse("operator = \"" + access + "\""));
-    return AclCalls.RESOLVE.encodeResponse(
-        new AclCalls.Resolution(
-            Optional.of(new AclCalls.Permissions(false, rules)), "", expiresIn.toMillis()));
+    var provenance =
+        new Provenance(1, 1, 1, 0, 0, 1, expiresIn.toMillis(), ReplicaStatus.Contact.NONE);
+    return CompletableFuture.completedFuture(
+        new Reply<>(
+            new Resolution(PortableRules.of(Authorizer.of(rules, false)), ""),
+            0,
+            false,
+            provenance,
+            0));
   }
 
   private RemoteTokens tokens(String downPolicy) {
-    AclConfig config =
-        new AclConfig(
-            true,
-            "deny",
-            downPolicy,
-            false,
-            false,
-            false,
-            Duration.ofSeconds(30),
-            AclTokensConfig.NONE);
+
     return new RemoteTokens(
         _ -> {
           asked++;
           return reachable
-              ? CompletableFuture.completedFuture(answer)
+              ? answer
               : CompletableFuture.failedFuture(
                   new ApiException(ErrorKind.REFUSED, "No known Consul servers"));
         },
         () -> nanos,
-        config);
+        downPolicy,
+        Duration.ofSeconds(30));
   }
 
   /// As a request does: with what is known, else after asking.
@@ -143,7 +143,7 @@ class RemoteTokensTest {
 
   @Test
   void knowsNoTokenThatTheServersDoNotKnow() {
-    answer = Bytes.EMPTY;
+    answer = CompletableFuture.failedFuture(new UnknownTokenException());
     assertThatThrownBy(() -> allows(tokens("allow"), Access.READ)).hasMessage("ACL not found");
   }
 
@@ -151,7 +151,7 @@ class RemoteTokensTest {
   void doesNotConfirmADeletedToken() {
     RemoteTokens tokens = tokens("deny");
     assertThat(tokens.confirm("t").join()).isTrue();
-    answer = Bytes.EMPTY;
+    answer = CompletableFuture.failedFuture(new UnknownTokenException());
     advance(Duration.ofSeconds(31));
     assertThat(tokens.confirm("t").join()).isFalse();
   }

@@ -1,14 +1,16 @@
-package org.consulkv.node.fence;
+package org.consulkv.node.router;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.consulkv.node.router.OperationsCodec.Fence;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.discovery.fence.LeaderFences;
+import org.consulkv.server.discovery.fence.RenewFence;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the writes of one agent with its fence. It gets a new fence at its start and after each
@@ -21,15 +23,18 @@ public final class FencedWriter {
   /// An agent that got no fence writes without one for this long, and then asks again.
   private static final Duration UNFENCED_PERIOD = Duration.ofSeconds(10);
 
-  private final Supplier<CompletableFuture<Long>> renew;
-  private final LongSupplier nanos;
+  private final Cluster cluster;
+  private final String node;
+  private final Supplier<String> token;
+
   private @Nullable CompletableFuture<Long> current;
   private long renewedNanos;
 
-  /// @param renew calls [LeaderFences#renew] on the leader
-  public FencedWriter(Supplier<CompletableFuture<Long>> renew, LongSupplier nanos) {
-    this.renew = renew;
-    this.nanos = nanos;
+  /// @param token returns the secret of the agent's token, with which it gets its fences
+  public FencedWriter(Cluster cluster, String node, Supplier<String> token) {
+    this.cluster = cluster;
+    this.node = node;
+    this.token = token;
   }
 
   /// Completes when no abandoned write of this agent, or of an earlier run, can still take effect.
@@ -37,24 +42,26 @@ public final class FencedWriter {
     return fence().thenAccept(_ -> {});
   }
 
-  /// Sends an idempotent write, and repeats it with a new fence if necessary.
+  /// Runs an idempotent write, and repeats it with a new fence if necessary. It must not be
+  /// declared as idempotent, because the first call may still arrive with the same fence.
   ///
-  /// @param send must not repeat a call with a fence whose answer was lost
-  public CompletableFuture<Void> write(LongFunction<CompletableFuture<Void>> send) {
-    return write(send, MAX_ATTEMPTS);
+  /// @param secret of the token that must permit it
+  public CompletableFuture<Void> write(Action<Void> action, String secret) {
+    return write(action, CallOptions.of(secret), MAX_ATTEMPTS);
   }
 
-  private CompletableFuture<Void> write(LongFunction<CompletableFuture<Void>> send, int attempts) {
+  private CompletableFuture<Void> write(Action<Void> action, CallOptions options, int attempts) {
     CompletableFuture<Long> fence = fence();
     return fence
-        .thenCompose(send::apply)
+        .thenCompose(value -> cluster.call(action, options, new Fence(node, value)))
+        .thenAccept(_ -> {})
         .exceptionallyCompose(failure -> {
           Throwable cause = AsyncErrors.cause(failure);
-          if (cause instanceof StaleFenceException
-              || (cause instanceof ApiException api && api.kind() == ErrorKind.UNKNOWN_OUTCOME)) {
+          if (cause instanceof ApiException api
+              && (api.kind() == ErrorKind.CONFLICT || api.kind() == ErrorKind.UNKNOWN_OUTCOME)) {
             discard(fence);
             if (attempts > 1) {
-              return write(send, attempts - 1);
+              return write(action, options, attempts - 1);
             }
           }
           return CompletableFuture.failedFuture(cause);
@@ -75,14 +82,15 @@ public final class FencedWriter {
         return current;
       }
       current = renewed;
-      renewedNanos = nanos.getAsLong();
+      renewedNanos = cluster.router().nanos();
     }
     AsyncErrors.whenDone(
-        AsyncErrors.attempt(renew),
+        cluster.execute(new RenewFence(node), token.get()),
         (value, failure) -> {
           if (failure == null) {
             renewed.complete(value);
-          } else if (isRefusal(failure)) {
+          } else if (PermissionDeniedException.isDenial(AsyncErrors.cause(failure))) {
+            // The agent must still register the services that have tokens of their own.
             renewed.complete(LeaderFences.NONE);
           } else {
             renewed.completeExceptionally(failure);
@@ -97,13 +105,7 @@ public final class FencedWriter {
       case FAILED, CANCELLED -> false;
       case SUCCESS ->
           fence.resultNow() != LeaderFences.NONE
-              || nanos.getAsLong() - renewedNanos < UNFENCED_PERIOD.toNanos();
+              || cluster.router().nanos() - renewedNanos < UNFENCED_PERIOD.toNanos();
     };
-  }
-
-  /// An agent whose token may not write its node must still register services that have tokens.
-  private static boolean isRefusal(Throwable failure) {
-    return AsyncErrors.cause(failure).getCause() instanceof RpcException rpc
-        && rpc.reason() == RpcException.Reason.REFUSED;
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.faults.bounds;
+package org.consulkv.testkit.calls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -10,20 +10,20 @@ import java.util.function.IntFunction;
 /// A protobuf message as a tree, from which hostile variants are derived without a schema.
 ///
 /// @param fields alternating numbers and values: messages, numbers, bytes or text
-record Message(List<Object> fields) {
+public record Message(List<Object> fields) {
   private static final int GREATEST_FIELD = 20;
   private static final int DEPTH = 3_000;
   private static final int LENGTH_DELIMITED = 2;
   private static final int START_GROUP = 3;
 
   /// The valid message with further content, of about the size that `ofSize` is given.
-  record Variant(String name, IntFunction<byte[]> ofSize) {}
+  public record Variant(String name, IntFunction<byte[]> ofSize) {}
 
-  static Message of(Object... fields) {
+  public static Message of(Object... fields) {
     return new Message(List.of(fields));
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     var out = new ByteArrayOutputStream();
     for (int i = 0; i < fields.size(); i += 2) {
       int field = (Integer) fields.get(i);
@@ -41,7 +41,7 @@ record Message(List<Object> fields) {
   }
 
   /// Each field of each nested message, whether it is set or not, is long, repeated or deep.
-  List<Variant> variants() {
+  public List<Variant> variants() {
     List<Variant> variants = new ArrayList<>();
     for (int number = 1; number <= GREATEST_FIELD; number++) {
       int field = number;
@@ -96,7 +96,7 @@ record Message(List<Object> fields) {
   }
 
   /// Lists in lists around a long text, as in the values of configuration entries.
-  static byte[] deep(int size) {
+  public static byte[] deep(int size) {
     int levels = Math.min(DEPTH, size / 10);
     byte[] text = of(3, "a".repeat(size - 5 * levels)).encode();
     List<byte[]> heads = new ArrayList<>();

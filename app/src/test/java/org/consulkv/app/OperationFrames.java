@@ -1,0 +1,30 @@
+package org.consulkv.app;
+
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.node.router.CallOptions;
+import org.consulkv.node.router.OperationsCodec;
+import org.consulkv.node.router.OperationsCodec.OperationReply;
+import org.consulkv.state.codec.CallMethod;
+
+/// Encodes and decodes the calls of remote operations, for tests that act as another agent.
+final class OperationFrames {
+  private OperationFrames() {}
+
+  static <O> Bytes request(CallMethod<O, ?> method, O operation, String token) {
+    return OperationsCodec.OPERATION_CALL.toBytes(
+        new OperationsCodec.OperationCall(
+            CallOptions.of(token),
+            method.encodeRequest(operation),
+            false,
+            false,
+            new OperationsCodec.Fence("", 0)));
+  }
+
+  /// Calls the handler of a server directly.
+  static <O> OperationReply send(
+      TestAgent server, CallMethod<O, ?> method, O operation, String token) {
+    var handler = server.agent.rpc().handler(method.name()).orElseThrow();
+    return OperationsCodec.OPERATION_REPLY.decodeRequest(
+        handler.answer(request(method, operation, token)).join());
+  }
+}

@@ -1,0 +1,23 @@
+package org.consulkv.server.engine.operation;
+
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.engine.permission.Permission;
+
+/// Fails unless the caller has a permission. It precedes the decoding of a long request, and is a
+/// query so that a server that lags catches up before it refuses a new token.
+public record RequirePermission(Permission needed) implements Action<Boolean> {
+  @Override
+  public boolean isQuery() {
+    return true;
+  }
+
+  @Override
+  public Permission permission(Context context) {
+    return needed;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> run(Context context) {
+    return CompletableFuture.completedFuture(true);
+  }
+}

@@ -1,0 +1,117 @@
+package org.consulkv.testkit.calls;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.base.binary.Bytes;
+
+/// A valid call of a remote operation. Each needs one in [#of]: with it, `RpcPermissionsTest` tries
+/// every kind of token, `CallBoundsTest` derives hostile input, and `WaiterBoundsTest` opens calls
+/// that wait and are never read.
+///
+/// @param rules the weakest ones that are sufficient; empty if the call needs no permission
+/// @param operation the request message of the `rpc`
+/// @param revealed a part of the result that only a permitted caller gets; may be empty if all
+///   others are refused
+/// @param readsState whether it can wait for a change, or return much of the state
+public record OperationExample(
+    String rules, Message operation, String revealed, boolean readsState) {
+  private static final String READ =
+      "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"} ";
+  private static final String READ_KEYS = "key_prefix \"\" {policy=\"read\"}";
+  private static final String ADDRESS = "10.0.0.9";
+
+  /// What the server of a test stores, and who calls it. It has the service `web`. In
+  /// `RpcPermissionsTest`, its instance has the address 10.0.0.9, the prepared query `q` finds it,
+  /// and its check and the keys contain the word `protected`.
+  ///
+  /// @param node a node with an instance of `web`
+  /// @param instance the id of that instance
+  /// @param prefix a prefix of keys; another one for each call that must not share its result
+  public record Subjects(
+      String secret, String node, String instance, String prefix, Bytes publicKey) {}
+
+  /// Empty if the method is no remote operation, or has no example yet.
+  public static Optional<OperationExample> of(String method, Subjects it) {
+    String node = it.node();
+    String ownNode = "node \"" + node + "\" {policy=\"write\"}";
+    byte[] key = it.publicKey().shared();
+    return Optional.ofNullable(
+        switch (method) {
+          case "acl.resolve" -> action(READ_KEYS, "KEY");
+          case "acl.global-token" -> action(READ_KEYS, "KEY", 1, it.secret(), 2, "dc2");
+          case "acl.changes" -> read("acl = \"write\"", "Master Token", 2, 1);
+          case "catalog.view" -> read(READ, "protected", 1, node);
+          case "catalog.alias" -> read(READ, "protected", 1, node, 2, it.instance());
+          case "catalog.entry" -> read(READ, "", 1, node);
+          case "catalog.proxy-defaults" -> read(READ, "web");
+          case "catalog.change" ->
+              action(
+                  "service \"mine\" {policy=\"write\"}",
+                  "",
+                  1,
+                  Message.of(1, registration(node)),
+                  2,
+                  1);
+          case "catalog.coordinate" ->
+              action(ownNode, "", 1, Message.of(1, node, 3, origin()), 2, 1);
+          case "catalog.held" -> action("", "", 1, "web");
+          case "config.changes" -> read(READ, "");
+          case "connect.roots" -> read("", "");
+          case "connect.create" -> action("", "");
+          case "connect.sign" ->
+              action("service \"mine\" {policy=\"write\"}", "CERTIFICATE", 1, "mine", 2, key);
+          case "connect.sign-intermediate" ->
+              action("operator = \"write\"", "CERTIFICATE", 1, "ec", 2, key);
+          case "key-checks.assigned" -> read(ownNode, "", 1, node, 2, it.prefix().length());
+          case "key-checks.report" ->
+              action(ownNode, "", 1, node, 2, Message.of(1, "id", 2, "passing", 3, "output"));
+          case "key-checks.move" -> action(ownNode, "", 1, "former", 2, node);
+          case "members.is-agent" -> action("operator = \"write\"", "", 1, node);
+          case "node.fence" -> action(ownNode, "", 1, node);
+          case "query.execute" -> read(READ, ADDRESS, 1, "q", 2, Message.of());
+          case "query.fail-over" ->
+              read(
+                  READ,
+                  ADDRESS,
+                  1,
+                  Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")));
+          default -> null;
+        });
+  }
+
+  private static OperationExample read(String rules, String revealed, Object... fields) {
+    return new OperationExample(rules, Message.of(fields), revealed, true);
+  }
+
+  private static OperationExample action(String rules, String revealed, Object... fields) {
+    return new OperationExample(rules, Message.of(fields), revealed, false);
+  }
+
+  private static Message registration(String node) {
+    Message service = Message.of(1, node, 2, "mine", 3, "mine", 16, Message.of(2, Message.of()));
+    Message check = Message.of(1, node, 2, "mine", 7, "mine", 15, Message.of());
+    return Message.of(1, Message.of(2, node), 2, 1, 3, service, 4, check);
+  }
+
+  /// A coordinate whose eight dimensions are 0.
+  private static byte[] origin() {
+    return "\t\0\0\0\0\0\0\0\0".repeat(8).getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /// An `OperationCall` that is answered at once.
+  public static Message call(String secret, Message operation) {
+    return Message.of(1, Message.of(1, secret, 3, Message.of(), 4, Message.of()), 2, operation);
+  }
+
+  /// An `OperationCall` that waits for ten minutes.
+  public Message blocking(String secret, long index) {
+    Message query = Message.of(5, index, 6, TimeUnit.MINUTES.toNanos(10));
+    return Message.of(1, Message.of(1, secret, 3, query), 2, operation);
+  }
+
+  /// Whether an `OperationReply`, with one character for each byte, starts with a result.
+  public static boolean hasResult(String reply) {
+    return reply.startsWith("\n");
+  }
+}
