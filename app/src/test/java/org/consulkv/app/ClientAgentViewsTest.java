@@ -140,7 +140,7 @@ class ClientAgentViewsTest {
         }
       }
     }
-    assertThat(client.agent.views().orElseThrow().size()).isGreaterThan(8);
+    assertThat(client.agent.views().size()).isGreaterThan(8);
   }
 
   @Test

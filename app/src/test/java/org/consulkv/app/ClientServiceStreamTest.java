@@ -127,7 +127,7 @@ class ClientServiceStreamTest {
     register("b", "warning");
 
     assertThat(tagged.group()).isEqualTo("put b");
-    assertThat(client.agent.views().orElseThrow().size()).isOne();
+    assertThat(client.agent.views().size()).isOne();
   }
 
   @Test
@@ -139,7 +139,7 @@ class ClientServiceStreamTest {
     put("kv/app/a", "2");
 
     assertThat(List.of(keys.group(), keys.group())).containsExactly("put", "put");
-    assertThat(client.agent.views().orElseThrow().size()).isZero();
+    assertThat(client.agent.views().size()).isZero();
   }
 
   @Test

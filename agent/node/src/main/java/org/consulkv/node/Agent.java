@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.KeyManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.cache.Views;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
@@ -17,13 +18,12 @@ import org.consulkv.node.local.LocalState;
 import org.consulkv.node.local.Registrations;
 import org.consulkv.node.log.LogStream;
 import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.outage.LastKnown;
 import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RemoteOperation;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
-import org.consulkv.node.view.Views;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 
@@ -53,15 +53,13 @@ public interface Agent extends AutoCloseable {
   /// Runs the operations that this agent starts by itself, here or on a server.
   Cluster cluster();
 
-  /// Keeps answers for the time in which no server answers; empty for a server, and without
-  /// `last_known.enabled`.
-  default Optional<LastKnown> lastKnown() {
-    return Optional.empty();
-  }
+  /// The cache from which this agent answers reads without a server.
+  Views views();
 
-  /// The copies of services and keys from which a client agent answers; empty for a server.
-  default Optional<Views> views() {
-    return Optional.empty();
+  /// Declares the remote operations of a front end, and restores the saved views of those that are
+  /// cacheable.
+  default void declare(List<RemoteOperation<?, ?>> operations) {
+    cluster().add(operations);
   }
 
   /// The methods that this agent offers to other agents.

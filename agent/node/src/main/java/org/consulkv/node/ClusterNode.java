@@ -1,7 +1,6 @@
 package org.consulkv.node;
 
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,13 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.LastKnownConfig;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.node.acl.AclReplication;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
-import org.consulkv.node.cache.CacheCounters;
-import org.consulkv.node.cache.CacheLimits;
 import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.ServerDirectory;
@@ -49,11 +44,6 @@ import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.AutoEncryptClient;
 import org.consulkv.node.tls.AutoEncryptHandler;
 import org.consulkv.node.tls.NodeClaims;
-import org.consulkv.node.view.LastKnownPolicy;
-import org.consulkv.node.view.Servers;
-import org.consulkv.node.view.ViewContext;
-import org.consulkv.node.view.ViewRpcHandler;
-import org.consulkv.node.view.Views;
 import org.consulkv.ports.AddressBook;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -73,7 +63,6 @@ import org.jspecify.annotations.Nullable;
 /// @param claims empty for a client agent
 /// @param rpcMethods the methods for calls from other agents, which only call servers
 /// @param operations runs the operations that this agent starts by itself
-/// @param views empty for a server
 /// @param tokens the tokens that this agent uses for its own calls
 record ClusterNode(
     @Nullable ServerNode serverNode,
@@ -83,7 +72,6 @@ record ClusterNode(
     RpcMethods rpcMethods,
     Router router,
     Cluster operations,
-    Optional<Views> views,
     ReloadableConfig reloadable,
     AgentTokens tokens)
     implements AutoCloseable {
@@ -147,8 +135,6 @@ record ClusterNode(
             (name, peer, audit) -> claims.requireClientAgent(peer, name, audit));
     server.tokens().connect(RemoteTokens.forSickServer(operations));
     server.configureRemovalBrake(config.removalBrake());
-    new ViewRpcHandler(server, node.rpcMethods().audit(), dependencies.timers(), CallWorkers::of)
-        .addTo(node.rpcMethods());
 
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
@@ -164,7 +150,6 @@ record ClusterNode(
         node.rpcMethods(),
         router,
         operations,
-        Optional.empty(),
         reloadable,
         tokens);
   }
@@ -201,31 +186,8 @@ record ClusterNode(
         new RpcMethods(),
         router,
         operations,
-        Optional.of(views(config, dependencies, Servers.of(router, cluster::size), metrics)),
         reloadable,
         tokens);
-  }
-
-  private static Views views(
-      AgentConfig config, AgentDependencies dependencies, Servers servers, Metrics metrics) {
-    var context =
-        new ViewContext(
-            servers,
-            dependencies.clock(),
-            dependencies.timers(),
-            dependencies.randomSource(),
-            CallWorkers::execute,
-            CacheLimits.of(config.cache(), HeapShare.VIEWS),
-            CacheCounters.of(metrics),
-            metrics.counter(CounterMetric.VIEWS_RESETS),
-            metrics.counter(CounterMetric.VIEWS_RECEIVED));
-    LastKnownConfig lastKnown = config.lastKnown();
-    LastKnownPolicy policy =
-        LastKnownPolicy.of(lastKnown.enabled() ? lastKnown.maxAge() : Duration.ZERO, config.acl());
-    var views = new Views(context, () -> policy);
-    metrics.gauge(GaugeMetric.VIEWS_BYTES, views::bytes);
-    metrics.gauge(GaugeMetric.VIEWS_COUNT, views::size);
-    return views;
   }
 
   private static Cluster operations(
@@ -260,8 +222,7 @@ record ClusterNode(
         dependencies.timers(),
         dependencies.randomSource(),
         rateLimiter,
-        metrics.counter(CounterMetric.RPC_CROSS_DC),
-        CacheCounters.of(metrics));
+        metrics.counter(CounterMetric.RPC_CROSS_DC));
   }
 
   /// Reads the files that a new configuration names.
@@ -382,7 +343,7 @@ record ClusterNode(
 
   @Override
   public void close() {
-    views.ifPresent(Views::close);
+
     router.close();
     if (serverNode != null) {
       serverNode.close();

@@ -13,6 +13,8 @@ import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.acl.AgentTokens;
+import org.consulkv.node.cache.LastKnown;
+import org.consulkv.node.cache.Views;
 import org.consulkv.node.cluster.AgentNetwork;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.cluster.KeyringOperations;
@@ -40,13 +42,12 @@ import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.HostGauges;
 import org.consulkv.node.metrics.Metrics;
 import org.consulkv.node.metrics.ProcessGauges;
-import org.consulkv.node.outage.LastKnown;
 import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RemoteOperation;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.takeover.Takeover;
 import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
-import org.consulkv.node.view.Views;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.slf4j.Logger;
@@ -72,7 +73,8 @@ public final class RunningAgent implements Agent {
   private final Optional<Takeover> takeover;
   private final ServiceIdentities identities;
 
-  private final Optional<LastKnown> lastKnown;
+  private final Views views;
+  private final LastKnown lastKnown;
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
@@ -133,9 +135,9 @@ public final class RunningAgent implements Agent {
     diagnostics =
         node.startDiagnostics(this::config, cluster, identities, takeover, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
-    lastKnown =
-        LastKnown.start(
-            config, dependencies, node.operations(), node.views(), local.state(), metrics);
+    views =
+        Views.start(config, dependencies, node.operations(), cluster::size, local.state(), metrics);
+    lastKnown = new LastKnown(config, dependencies, views);
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -210,7 +212,8 @@ public final class RunningAgent implements Agent {
               ended,
               List.of(removeState, removeAgent));
       rollback.add(agent.identities::close);
-      agent.lastKnown.ifPresent(started -> rollback.add(started::close));
+      rollback.add(agent.views::close);
+      rollback.add(agent.lastKnown::close);
       agent.registerGauges();
       var _ = cluster.nameLost().thenRun(agent::nameLost);
       rollback.commit();
@@ -267,9 +270,7 @@ public final class RunningAgent implements Agent {
       new HostGauges(metrics, Path.of("/proc"), disk, WorkerThreads.of("host-gauges", 1)).start();
     }
     metrics.gauge(GaugeMetric.VERSION, () -> 1, Version.NUMBER, "");
-    metrics.gauge(
-        GaugeMetric.CACHE_ENTRIES_COUNT,
-        () -> node.router().cachedAnswers() + node.views().map(Views::size).orElse(0));
+
     var expiry =
         new CertificateExpiry(metrics, config().telemetry().certificates(), dependencies.clock());
     boolean issued = config().rpcTls().autoEncrypt().tls();
@@ -296,8 +297,8 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
-  public Optional<Views> views() {
-    return node.views();
+  public Views views() {
+    return views;
   }
 
   @Override
@@ -341,8 +342,9 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
-  public Optional<LastKnown> lastKnown() {
-    return lastKnown;
+  public void declare(List<RemoteOperation<?, ?>> operations) {
+    cluster().add(operations);
+    lastKnown.restoreRemaining();
   }
 
   @Override
@@ -477,7 +479,8 @@ public final class RunningAgent implements Agent {
   @Override
   public void close() {
     SERVER_LOG.info("shutting down server");
-    lastKnown.ifPresent(LastKnown::close);
+    lastKnown.close();
+    views.close();
     takeover.ifPresent(it -> it.monitor().close());
     identities.close();
     local.close();

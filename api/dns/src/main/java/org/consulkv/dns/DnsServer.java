@@ -44,8 +44,7 @@ public final class DnsServer implements AutoCloseable {
   static DnsServer start(
       Agent agent, List<ListenAddress> addresses, Clock clock, RandomSource randomSource)
       throws IOException {
-    RemoteServers servers =
-        new RemoteServers(agent.router(), agent::config, agent.tokens()::dns, agent.lastKnown());
+    RemoteServers servers = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns);
     LongSupplier serial = () -> clock.now().getEpochSecond();
     AnswerSource source =
         agent
@@ -55,8 +54,7 @@ public final class DnsServer implements AutoCloseable {
                 new AnswerSource.Remote(
                     agent::config,
                     servers,
-                    agent
-                        .views()
+                    Optional.of(agent.views())
                         .map(views ->
                             new ViewResponses(
                                 views,

@@ -73,12 +73,12 @@ import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
 import org.consulkv.node.acl.RemoteTokens;
+import org.consulkv.node.cache.ViewReads;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.node.router.ReadYourWrites;
-import org.consulkv.node.view.ViewReads;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -207,13 +207,7 @@ public final class HttpServer implements AutoCloseable {
             new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait()));
     Executor mayBlock = Thread::startVirtualThread;
     RequestForwarder forwarder =
-        new RequestForwarder(
-            agent.router(),
-            agent.server(),
-            timeouts,
-            agentConfig.cache(),
-            agent.lastKnown(),
-            mayBlock);
+        new RequestForwarder(agent.router(), agent.views(), agent.server(), timeouts, mayBlock);
 
     Authenticator access =
         new Authenticator(
@@ -232,11 +226,9 @@ public final class HttpServer implements AutoCloseable {
             .server()
             .map(server -> server.gateway().with(access))
             .orElseGet(() -> Gateway.ofClientAgent(config.datacenter(), access));
-    Optional<ViewReads> views =
-        agent
-            .views()
-            .map(all ->
-                new ViewReads(all, QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests()));
+    var views =
+        new ViewReads(
+            agent.views(), QueryEvaluator.newWorkers(), MemoryPlan.PROCESS.openRequests());
     ReadHandler reading =
         new ReadHandler(
             () -> replica.map(ReplicaStatus::contact).orElse(ReplicaStatus.Contact.NONE),
@@ -249,18 +241,13 @@ public final class HttpServer implements AutoCloseable {
         .metrics()
         .gauge(
             GaugeMetric.RPC_QUERIES_BLOCKING,
-            () ->
-                agent
-                    .server()
-                    .map(Server::waitingQueries)
-                    .or(() -> views.map(ViewReads::waiting))
-                    .orElse(0));
+            () -> agent.server().map(Server::waitingQueries).orElse(0) + views.waiting());
     var bodies =
         new BodyDecoder(
             WorkerThreads.of("decode", WorkerThreads.FOR_REQUESTS),
             MemoryPlan.PROCESS.openRequests());
     return new ApiDispatcher(
-        new Api(config, gateway, forwarder, access, bodies, agent.server().isEmpty()),
+        new Api(config, gateway, forwarder, access, bodies, agent.server().isPresent()),
         routes(agent, config, reading, mayBlock),
         audit);
   }

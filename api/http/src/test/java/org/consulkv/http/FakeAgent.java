@@ -24,6 +24,9 @@ import org.consulkv.node.Agent;
 import org.consulkv.node.AgentSelf;
 import org.consulkv.node.acl.AgentTokens;
 import org.consulkv.node.acl.RemoteTokens;
+import org.consulkv.node.cache.CachePolicy;
+import org.consulkv.node.cache.ViewContext;
+import org.consulkv.node.cache.Views;
 import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.Member;
 import org.consulkv.node.connect.ServiceIdentities;
@@ -70,6 +73,7 @@ final class FakeAgent implements Agent {
   private final Router router;
   private final RpcMethods rpc = new RpcMethods();
   private final Cluster cluster;
+  private final Views views;
   private final Registrations registrations;
   private final ServiceIdentities identities;
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
@@ -100,6 +104,21 @@ final class FakeAgent implements Agent {
             clock,
             new DeferredOutputs(timers, randomSource, Duration.ZERO),
             AgentTokens.DISABLED);
+    views =
+        new Views(
+            new ViewContext(
+                cluster,
+                () -> 1,
+                clock,
+                timers,
+                randomSource,
+                CallWorkers::execute,
+                () -> 1 << 24,
+                config.cache(),
+                _ -> _ -> {}),
+            CachePolicy.of(config),
+            view -> view);
+    server.ifPresent(it -> it.failOverTo(QueryFailover.through(cluster, this::datacenters)));
     identities =
         new ServiceIdentities(
             config, server, cluster, tokens, metrics(), clock, timers, randomSource);
@@ -153,6 +172,11 @@ final class FakeAgent implements Agent {
   @Override
   public Router router() {
     return router;
+  }
+
+  @Override
+  public Views views() {
+    return views;
   }
 
   @Override

@@ -11,13 +11,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.router.Router;
@@ -38,6 +39,7 @@ final class TestNetwork implements ServerDirectory, RpcClient {
   private final List<ServerInfo> known = new CopyOnWriteArrayList<>();
   private final Map<InetSocketAddress, RpcMethods> services = new ConcurrentHashMap<>();
   private final Set<String> calls = ConcurrentHashMap.newKeySet();
+  private final Queue<CompletableFuture<Bytes>> open = new ConcurrentLinkedQueue<>();
   private volatile Duration timeout = Duration.ZERO;
 
   private static InetSocketAddress address(String name) {
@@ -57,6 +59,11 @@ final class TestNetwork implements ServerDirectory, RpcClient {
     services.remove(address(name));
   }
 
+  /// Fails the calls that wait, as lost connections would.
+  void dropCalls() {
+    open.forEach(call -> call.completeExceptionally(new RpcException(Reason.LOST, "closed")));
+  }
+
   /// The router of an agent in this datacenter.
   Router router(String datacenter, Leadership leadership, Timers timers) {
     return new Router(
@@ -68,8 +75,7 @@ final class TestNetwork implements ServerDirectory, RpcClient {
         timers,
         new SystemRandomSource(),
         RpcRateLimiter.NONE,
-        _ -> {},
-        new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
+        _ -> {});
   }
 
   /// The view of an agent for which this server is the leader.
@@ -108,7 +114,11 @@ final class TestNetwork implements ServerDirectory, RpcClient {
           new RpcException(Reason.UNREACHABLE, "there is nobody at " + to));
     }
     try {
-      return other.handler(method).orElseThrow().answer(request);
+      CompletableFuture<Bytes> answer = other.handler(method).orElseThrow().answer(request);
+      if (!answer.isDone()) {
+        open.add(answer);
+      }
+      return answer;
     } catch (RpcException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -308,7 +308,7 @@ public final class Server implements AutoCloseable {
         .provide(Autopilot.class, autopilot)
         .provide(AutopilotConfigStore.class, autopilotConfig)
         .provide(CallerLoad.class, load)
-        .provide(ViewHistory.class, new ViewHistory(HeapShare.VIEWS::bytes));
+        .provide(ViewHistory.class, new ViewHistory(HeapShare.VIEW_HISTORY::bytes));
   }
 
   /// Hides the commands that the log replays at the start: they are old, and must start no timer.

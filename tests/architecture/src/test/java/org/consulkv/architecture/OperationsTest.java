@@ -67,7 +67,7 @@ class OperationsTest {
           entry("node.GracefulShutdown", "hands over the leadership and ends blocking queries"),
           entry("node.RaftPeerRemoval", "removes this server from the Raft group when it leaves"),
           entry(
-              "node.view.ViewReads",
+              "node.cache.ViewReads",
               "runs blocking queries on a client agent, which has no state"));
 
   private static final Map<String, String> MAY_BYPASS_TOKENS =

@@ -1,6 +1,5 @@
 package org.consulkv.node.acl;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.config.AclConfig;
@@ -39,30 +38,6 @@ public final class Authenticator implements TokenSource {
 
   public boolean isEnabled() {
     return enabled;
-  }
-
-  /// How long an agent that is no server uses what it knows of a token.
-  public Duration tokenTtl() {
-    return config.tokenTtl();
-  }
-
-  /// The time, or [#tokenTtl] if that is shorter.
-  public Duration atMostTtl(Duration time) {
-    return time.compareTo(config.tokenTtl()) < 0 ? time : config.tokenTtl();
-  }
-
-  /// Completes with whether `acl.down_policy` permits a response that the agent keeps up to date
-  /// for this token. The age alone is not enough: it stays zero while a blocking query waits for a
-  /// server that is cut off.
-  ///
-  /// @param age for how long updates of the response have failed
-  public CompletableFuture<Boolean> permitsCached(String secret, Duration age) {
-    if (!enabled || !config.downPolicy().equals("deny")) {
-      return CompletableFuture.completedFuture(true);
-    }
-    return age.compareTo(config.tokenTtl()) > 0
-        ? CompletableFuture.completedFuture(false)
-        : source.confirm(secret);
   }
 
   /// The token of requests that have none; empty if none is configured.

@@ -1,10 +1,8 @@
 package org.consulkv.node.acl;
 
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.consulkv.config.AclConfig;
@@ -56,9 +54,6 @@ public final class RemoteTokens implements TokenSource {
 
   /// After no server answered, requests apply the down policy at once for this long.
   private static final Duration PAUSE = Duration.ofSeconds(5);
-
-  /// The lifetime of a token that does not expire.
-  public static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
   private static final int MOST_TOKENS = 10_000;
 
@@ -139,22 +134,6 @@ public final class RemoteTokens implements TokenSource {
     return new RemoteTokens(
         secret -> ask(cluster, secret), cluster.router()::nanos, "deny", SHORTEST_TTL)
     .new RecentAnswers();
-  }
-
-  /// Asks a server for how long a token remains valid, at most [#FOREVER]; empty if it does not
-  /// exist.
-  public static CompletableFuture<Optional<Duration>> lifeLeft(Cluster cluster, String secret) {
-    return ask(cluster, secret)
-        .handle((reply, failure) -> {
-          Answer answer =
-              answerOf(reply, failure).orElseThrow(() -> new CompletionException(failure));
-          return answer
-              .token()
-              .map(_ ->
-                  answer.expiresInMillis() == 0
-                      ? FOREVER
-                      : Duration.ofMillis(answer.expiresInMillis()));
-        });
   }
 
   /// The server passes the barrier before it looks for the token, and need not do so again.

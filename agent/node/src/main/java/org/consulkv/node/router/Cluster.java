@@ -161,6 +161,8 @@ public final class Cluster {
                 observer.replied(datacenter, options.token(), reply.provenance(), false);
               } else if (AsyncErrors.cause(failure) instanceof RemoteFailure.Revoked revoked) {
                 observer.replied(datacenter, options.token(), revoked.provenance, true);
+              } else if (AsyncErrors.cause(failure) instanceof RemoteFailure.Denied denied) {
+                observer.replied(datacenter, options.token(), denied.provenance, false);
               }
             }),
         (reply, failure) -> {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
@@ -40,6 +41,7 @@ import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.ConditionalRead;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.RequirePermission;
@@ -47,6 +49,7 @@ import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.HeapSize;
 import org.consulkv.state.Indexed;
@@ -343,10 +346,12 @@ final class OperationHandler {
               waitNanos,
               // A long request counts as input until its end, and would crowd out other queries.
               waitNanos == 0 || declared.beforeDecoding != null ? 0 : HeapSize.of(operation));
-      var reader = new Attempt(envelope, before);
+
       switch (operation) {
+        case ConditionalRead<?, ?> read ->
+            readChanges(envelope, before, (ConditionalRead<?, R>) read, query);
         case Read<?> read ->
-            server.gateway().read(envelope, (Read<R>) read, query, new KeepingFlag<>(), reader);
+            read(envelope, (Read<R>) read, query, found -> complete(envelope, before, found));
         case Action<?> action -> {
           CompletableFuture<R> outcome =
               server.gateway().execute(envelope, (Action<R>) action, query);
@@ -357,7 +362,7 @@ final class OperationHandler {
               outcome,
               (value, failure) -> {
                 if (failure == null) {
-                  reader.complete(value, 0, false);
+                  complete(envelope, before, new Indexed<>(0, new Filtered<>(value, false)));
                 } else {
                   result.completeExceptionally(failure);
                 }
@@ -366,41 +371,93 @@ final class OperationHandler {
       }
     }
 
-    private final class Attempt implements Reader<Filtered<R>> {
-      private final Envelope envelope;
-      private final Provenance before;
+    /// The two steps of a [ConditionalRead]. The second is a blocking query even if the caller does
+    /// not wait, because only those share their evaluation.
+    private <S> void readChanges(
+        Envelope envelope, Provenance before, ConditionalRead<S, R> read, QueryOptions query) {
+      read(
+          envelope,
+          read,
+          query.withoutWaiting(),
+          known -> {
+            boolean isCurrent = known.index() != 0;
+            if (isCurrent && !query.blocks()) {
+              complete(envelope, before, known);
+              return;
+            }
+            Envelope further = envelope.further();
+            Duration wait = Duration.ofNanos(isCurrent ? query.waitNanos() : MAX_WAIT_NANOS);
+            read(
+                further,
+                read.source(isCurrent),
+                QueryOptions.STALE.staleFrom(query.minIndex()).blocking(known.index(), wait),
+                found ->
+                    complete(
+                        further,
+                        before,
+                        found.map(it -> new Filtered<>(read.since(it.value()), false))));
+          });
+    }
 
-      Attempt(Envelope envelope, Provenance before) {
+    private <T> void read(
+        Envelope envelope, Read<T> read, QueryOptions query, Consumer<Indexed<Filtered<T>>> then) {
+      server
+          .gateway()
+          .read(
+              envelope,
+              read,
+              query,
+              new KeepingFlag<>(),
+              new Step<>(envelope, query.blocks(), then));
+    }
+
+    /// A query that has overlapped a restore is repeated, because its result could be from either
+    /// timeline.
+    private void complete(Envelope envelope, Provenance before, Indexed<Filtered<R>> found) {
+      Provenance after = provenance(envelope);
+      if (operation.isQuery() && !after.hasTimelineOf(before)) {
+        attempt(envelope.further(), after, Consistency.STALE, 0);
+      } else {
+        result.complete(
+            new Reply<>(
+                found.value().value(), found.index(), found.value().isFiltered(), after, 0));
+      }
+    }
+
+    /// A denial shows the token's present permissions, which may end its other cached reads.
+    private void fail(Envelope envelope, Throwable failure) {
+      result.completeExceptionally(
+          AsyncErrors.cause(failure) instanceof PermissionDeniedException denial
+              ? new RemoteFailure.Denied(denial.kind(), denial.getMessage(), provenance(envelope))
+              : failure);
+    }
+
+    private final class Step<T> implements Reader<Filtered<T>> {
+      private final Envelope envelope;
+      private final boolean blocks;
+      private final Consumer<Indexed<Filtered<T>>> then;
+
+      Step(Envelope envelope, boolean blocks, Consumer<Indexed<Filtered<T>>> then) {
         this.envelope = envelope;
-        this.before = before;
+        this.blocks = blocks;
+        this.then = then;
       }
 
       @Override
-      public void answer(Indexed<Filtered<R>> found, Freshness freshness) {
-        complete(found.value().value(), found.index(), found.value().isFiltered());
-      }
-
-      /// A query that has overlapped a restore is repeated, because its result could be from either
-      /// timeline.
-      void complete(R value, long index, boolean isFiltered) {
-        Provenance after = provenance(envelope);
-        if (operation.isQuery() && !after.hasTimelineOf(before)) {
-          attempt(envelope.further(), after, Consistency.STALE, 0);
-        } else {
-          result.complete(new Reply<>(value, index, isFiltered, after, 0));
-        }
+      public void answer(Indexed<Filtered<T>> found, Freshness freshness) {
+        then.accept(found);
       }
 
       @Override
       public void fail(RuntimeException failure) {
-        result.completeExceptionally(failure);
+        Execution.this.fail(envelope, failure);
       }
 
       /// A blocking query notices only those changes of the timeline and of permissions that happen
       /// while it waits. This covers the time since the caller's last answer.
       @Override
       public void waiting(ParkedQuery wait) {
-        if (!options.query().blocks()) {
+        if (!blocks) {
           return;
         }
         if (options.needsLeader()) {

@@ -13,6 +13,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;
 import org.consulkv.server.engine.error.UnverifiedTokenException;
 import org.consulkv.server.engine.view.Provenance;
+import org.jspecify.annotations.Nullable;
 
 /// Converts the error of an operation to its message in a reply, and back.
 final class RemoteFailure {
@@ -24,6 +25,16 @@ final class RemoteFailure {
 
     Revoked(Provenance provenance) {
       super(ErrorKind.FORBIDDEN, UnknownTokenException.PHRASE);
+      this.provenance = provenance;
+    }
+  }
+
+  /// A missing permission, with the state and the permissions that a server has applied.
+  static final class Denied extends ApiException {
+    final transient Provenance provenance;
+
+    Denied(ErrorKind kind, @Nullable String message, Provenance provenance) {
+      super(kind, String.valueOf(message));
       this.provenance = provenance;
     }
   }
@@ -49,7 +60,10 @@ final class RemoteFailure {
     if (cause instanceof ApiException error
         && error.kind() != ErrorKind.NO_LEADER
         && error.kind() != ErrorKind.UNKNOWN_OUTCOME) {
-      return reply(Provenance.NONE, error, RpcErrors.isOutage(error));
+      return reply(
+          error instanceof Denied denial ? denial.provenance : Provenance.NONE,
+          error,
+          RpcErrors.isOutage(error));
     }
     throw RpcErrors.toRpcException(cause);
   }
@@ -73,6 +87,9 @@ final class RemoteFailure {
             .filter(known -> known.name().equals(failure.kind()))
             .findAny()
             .orElse(ErrorKind.REFUSED);
+    if (provenance.permissions() != 0) {
+      return new Denied(kind, failure.message(), provenance);
+    }
     return failure.outage()
         ? new OutageException(kind, failure.message(), null)
         : new Reported(kind, failure.message());

@@ -4,23 +4,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.time.Durations;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
-import org.consulkv.node.cache.AgentCache;
-import org.consulkv.node.cache.CacheCounters;
-import org.consulkv.node.cache.CacheLimits;
-import org.consulkv.node.cache.Fetcher.FetchResult;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.Clock;
@@ -51,7 +45,7 @@ public final class Router implements AutoCloseable {
   private final RandomSource randomSource;
   private final RpcRateLimiter rateLimiter;
   private final Counter remoteCalls;
-  private final CacheCounters cacheCounters;
+
   private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
   private final Account waiting;
 
@@ -59,7 +53,6 @@ public final class Router implements AutoCloseable {
   /// for local ones.
   private final Account waitingForRemote;
 
-  private final List<AgentCache<?>> caches = new ArrayList<>();
   private final AtomicLong writes = new AtomicLong();
   private volatile long unreachableUntilNanos;
   private Scheduled nextRebalance;
@@ -76,8 +69,7 @@ public final class Router implements AutoCloseable {
       Timers timers,
       RandomSource randomSource,
       RpcRateLimiter rateLimiter,
-      Counter remoteCalls,
-      CacheCounters cacheCounters) {
+      Counter remoteCalls) {
     this.rpc = rpc;
     this.directory = directory;
     this.leadership = leadership;
@@ -88,7 +80,7 @@ public final class Router implements AutoCloseable {
     this.randomSource = randomSource;
     this.rateLimiter = rateLimiter;
     this.remoteCalls = remoteCalls;
-    this.cacheCounters = cacheCounters;
+
     waiting = Account.ofSlots(config.maxWaiting());
     waitingForRemote = Account.ofSlots(config.maxWaiting());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
@@ -154,27 +146,6 @@ public final class Router implements AutoCloseable {
 
   public Timers timers() {
     return timers;
-  }
-
-  /// Creates a cache for answers of other agents, which is closed with this router.
-  ///
-  /// @param reader decodes an answer
-  public <A> AgentCache<A> cache(CacheLimits limits, Function<Bytes, FetchResult<A>> reader) {
-    AgentCache<A> cache =
-        new AgentCache<>(limits, reader, clock, timers, randomSource, cacheCounters);
-    synchronized (this) {
-      caches.add(cache);
-    }
-    return cache;
-  }
-
-  /// The number of answers in all caches.
-  public int cachedAnswers() {
-    List<AgentCache<?>> all;
-    synchronized (this) {
-      all = List.copyOf(caches);
-    }
-    return all.stream().mapToInt(AgentCache::size).sum();
   }
 
   /// Sends and receives bodies of any length. Blocks, also while no server can answer.
@@ -248,7 +219,8 @@ public final class Router implements AutoCloseable {
     return remote ? waitingForRemote : waiting;
   }
 
-  boolean isRemote(String datacenter) {
+  /// Whether this is the name of another datacenter.
+  public boolean isRemote(String datacenter) {
     return !datacenter.equals(config.datacenter());
   }
 
@@ -291,14 +263,9 @@ public final class Router implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    List<AgentCache<?>> open;
-    synchronized (this) {
-      closed = true;
-      nextRebalance.cancel();
-      open = List.copyOf(caches);
-    }
-    open.forEach(AgentCache::close);
+  public synchronized void close() {
+    closed = true;
+    nextRebalance.cancel();
   }
 
   /// The leader that is known to this agent; it may be outdated.

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckStatus;
-import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.keycheck.KeyCheckCalls;
 import org.consulkv.node.keycheck.KeyCheckClient;
 import org.consulkv.node.keycheck.NodeKeyChecks;
@@ -204,8 +203,7 @@ class DelayedWritesTest {
         time,
         random,
         RpcRateLimiter.NONE,
-        _ -> {},
-        new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
+        _ -> {});
   }
 
   private final class Connection implements RpcClient {

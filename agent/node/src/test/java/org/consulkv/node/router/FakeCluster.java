@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.keycheck.NodeKeyChecks;
@@ -71,8 +70,7 @@ public final class FakeCluster implements RpcClient, ServerDirectory, Leadership
         time,
         new SeededRandomSource(seed),
         RpcRateLimiter.NONE,
-        _ -> {},
-        new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
+        _ -> {});
   }
 
   /// The remote operations of a server that has no peers.

@@ -182,8 +182,7 @@ final class CatalogMethods {
         call ->
             nodeMeta(call).isEmpty() && call.text("Filter").isEmpty()
                 ? new CatalogReads.Services()
-                : new CatalogReads.SelectedServices(
-                    nodeMeta(call), call.filter(CatalogSelectors.INSTANCE)));
+                : new CatalogReads.SelectedServices(nodeMeta(call), call.text("Filter")));
     methods.<Map<String, SortedSet<String>>>read(
         "Catalog.ServiceList",
         "Services",

@@ -14,7 +14,7 @@ import org.consulkv.server.discovery.catalog.ServiceSubject;
 import org.consulkv.server.engine.view.Changes;
 import org.consulkv.server.engine.view.CurrentView;
 import org.consulkv.server.engine.view.Position;
-import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
@@ -34,7 +34,7 @@ final class SubscriptionRead {
 
   static CompletableFuture<JsonNode> answer(Call call) {
     String service = call.required("ServiceName");
-    Subject<Health> subject =
+    RowSubject<Health> subject =
         call.flag("Connect") ? new MeshSubject(service) : new ServiceSubject(service);
     var sent =
         new Position(

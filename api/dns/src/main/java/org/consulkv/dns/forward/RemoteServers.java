@@ -4,7 +4,6 @@ import static org.consulkv.dns.forward.DnsCalls.ASK;
 
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,13 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.forward.DnsCalls.DnsMessage;
-import org.consulkv.dns.forward.DnsCalls.LocalInstance;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.TokenProblem;
-import org.consulkv.node.outage.LastKnown;
-import org.consulkv.node.outage.LocalInstances;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
 import org.consulkv.node.router.RpcErrors;
@@ -36,7 +31,6 @@ public final class RemoteServers {
   private final Supplier<AgentConfig> config;
   private final Supplier<String> token;
   private final TokenWarnings warnings;
-  private final Optional<LastKnown> lastKnown;
 
   /// The response to a question.
   ///
@@ -46,12 +40,7 @@ public final class RemoteServers {
   public record Reply(Bytes message, boolean lastKnown, Set<Bytes> failing) {}
 
   /// @param token returns the secret of the agent's token for DNS
-  public RemoteServers(
-      Router router,
-      Supplier<AgentConfig> config,
-      Supplier<String> token,
-      Optional<LastKnown> lastKnown) {
-    this.lastKnown = lastKnown;
+  public RemoteServers(Router router, Supplier<AgentConfig> config, Supplier<String> token) {
     this.router = router;
     this.token = token;
     warnings = new TokenWarnings(router::nanos);
@@ -80,39 +69,11 @@ public final class RemoteServers {
   public CompletableFuture<Reply> askOrRecall(
       DnsQuery query, byte[] message, InetAddress sender, String destination) {
     ForwardedQuestion question = question(message, query.tcp(), sender, true);
-    DnsConfig dns = config.get().dns();
-    if (lastKnown.isEmpty() || !dns.allowStale()) {
-      return decoded(ask(Optional.empty(), question), this::fresh);
-    }
-    RoutedCall call = call(question);
-    var stale =
-        new StaleQuestion(
-            query,
-            question.token(),
-            destination,
-            StalenessPolicy.maxAge(dns),
-            waits -> router.toServer(waits ? call : call.withoutWaiting()));
-    return decoded(
-        lastKnown.get().answers().read(stale),
-        result -> result.age().isEmpty() ? fresh(result.answer()) : recalled(result.answer(), dns));
+    return decoded(ask(Optional.empty(), question), this::fresh);
   }
 
   private Reply fresh(Bytes encoded) {
     return new Reply(received(encoded), false, Set.of());
-  }
-
-  /// Several instances can have the same record, which stays as long as one of them is healthy.
-  private Reply recalled(Bytes encoded, DnsConfig dns) {
-    DnsMessage last = ASK.decodeResponse(encoded);
-    LocalInstances local = lastKnown.orElseThrow().local();
-    Set<Bytes> failing = new HashSet<>();
-    Set<Bytes> healthy = new HashSet<>();
-    for (LocalInstance instance : last.localInstances()) {
-      (local.fails(instance.id(), dns.onlyPassing()) ? failing : healthy)
-          .add(instance.recordData());
-    }
-    failing.removeAll(healthy);
-    return new Reply(last.message(), true, failing);
   }
 
   private <T, R> CompletableFuture<R> decoded(

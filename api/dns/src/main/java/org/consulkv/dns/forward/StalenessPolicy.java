@@ -2,7 +2,7 @@ package org.consulkv.dns.forward;
 
 import java.time.Duration;
 import org.consulkv.config.DnsConfig;
-import org.consulkv.node.view.Demand;
+import org.consulkv.node.cache.Demand;
 import org.consulkv.server.engine.log.QueryOptions;
 
 /// Translates `allow_stale` and `max_stale`.
@@ -26,10 +26,11 @@ public final class StalenessPolicy {
   static Demand demand(DnsConfig config) {
     Demand.Level stale = config.useCache() ? Demand.Level.CACHED : Demand.Level.FOLLOWED;
     return new Demand(
-        config.allowStale() ? stale : Demand.Level.LINEARIZABLE,
-        maxAge(config),
-        true,
-        StaleQuestion.TIMEOUT);
+            config.allowStale() ? stale : Demand.Level.LINEARIZABLE,
+            maxAge(config),
+            true,
+            Duration.ofMillis(800))
+        .forDns();
   }
 
   public static QueryOptions options(DnsConfig config) {

@@ -19,9 +19,9 @@ import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.node.view.NoViewException;
-import org.consulkv.node.view.ViewAnswer;
-import org.consulkv.node.view.Views;
+import org.consulkv.node.cache.NoViewException;
+import org.consulkv.node.cache.ViewAnswer;
+import org.consulkv.node.cache.Views;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.discovery.catalog.ServiceSubject;
@@ -80,7 +80,7 @@ public final class ViewResponses {
   /// @return empty if the question must be forwarded
   public CompletableFuture<Optional<Found>> find(Zone zone, String service, DnsQuery query) {
     return views
-        .get(new ServiceSubject(service), token.get(), StalenessPolicy.demand(zone.config()))
+        .get(new ServiceSubject(service), "", token.get(), StalenessPolicy.demand(zone.config()))
         .thenCompose(view -> find(zone, view, query))
         .exceptionally(ViewResponses::forwardIfExpected);
   }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.catalog.WanAddresses;
@@ -42,8 +43,7 @@ public final class CatalogParameters {
 
   /// The translation of addresses for the client of this request.
   public static WanAddresses addresses(ApiRequest request) {
-    return new WanAddresses(
-        request.settings().translatesFor(), request.api().config().datacenter());
+    return new WanAddresses(request.settings().translatesFor(), ViewedRequests.datacenter(request));
   }
 
   /// The name at the end of the path.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
@@ -29,6 +30,7 @@ import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.catalog.GatewayJson;
 import org.consulkv.server.discovery.catalog.InstanceJson;
+import org.consulkv.server.discovery.query.Datacenters;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
@@ -151,18 +153,19 @@ public final class CatalogRoutes {
   /// the only option of reads that has an effect.
   private void datacenters(ApiRequest request) {
     ReadOptions options = reading.cached(request, ReadOptions.of(request), request.route().path());
-    request.follow(
-        datacenters.get(),
-        all ->
+    BiConsumer<List<String>, ReadOptions> send =
+        (names, answered) ->
             request.json(
-                reading.cacheHeaders(request.reply(200), options),
-                json -> {
-                  json.writeStartArray();
-                  for (DatacenterCoordinates one : all) {
-                    json.writeString(one.datacenter());
-                  }
-                  json.writeEndArray();
-                }));
+                reading.cacheHeaders(request.reply(200), answered),
+                json -> Json.value(json, names));
+    if (ViewedRequests.includes(request)) {
+      reading.run(request, options, new Datacenters(), send);
+    } else { // also for a datacenter that is unknown, where no operation would run
+      request.follow(
+          datacenters.get(),
+          all ->
+              send.accept(all.stream().map(DatacenterCoordinates::datacenter).toList(), options));
+    }
   }
 
   private void nodes(ApiRequest request) {
@@ -178,8 +181,7 @@ public final class CatalogRoutes {
     CatalogRead<Map<String, SortedSet<String>>> read =
         meta.isEmpty() && filter.isEmpty()
             ? new CatalogReads.Services()
-            : new CatalogReads.SelectedServices(
-                meta, Filter.parse(filter, CatalogSelectors.INSTANCE));
+            : new CatalogReads.SelectedServices(meta, filter);
     reading.answer(request, reading.cached(request, options, read), read, SERVICES);
   }
 

@@ -4,6 +4,7 @@ import static org.consulkv.server.engine.error.ApiException.refuseUnless;
 
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
+import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.node.connect.ServiceIdentities;
 import org.consulkv.server.engine.error.ApiException;
@@ -24,7 +25,9 @@ final class ConnectRequests {
   /// Checks the datacenter and `connect.enabled` before the endpoint runs.
   static Route.Endpoint guarded(Route.Endpoint endpoint) {
     return request -> {
-      request.requireDatacenter();
+      if (!ViewedRequests.includes(request)) {
+        request.requireDatacenter();
+      }
       requireEnabled(request);
       endpoint.answer(request);
     };

@@ -9,6 +9,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
+import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.engine.operation.Placement;
@@ -64,7 +65,7 @@ public final class DiscoveryChainRoutes {
     if (request.restText().isEmpty()) {
       throw ApiRequest.badRequest("Bad request: Missing chain name");
     }
-    String own = request.api().config().datacenter();
+    String own = ViewedRequests.datacenter(request);
     String requested = request.query().first(Parameter.COMPILE_DC);
     var query =
         new ChainRead(
@@ -75,6 +76,11 @@ public final class DiscoveryChainRoutes {
                 overrides,
                 ChainCompiler.Form.CLASSIC));
     ReadOptions options = reading.cached(request, reading.options(request), query);
-    ca.whenCreated(request, () -> reading.answer(request, options, query, FORMAT));
+    Runnable answer = () -> reading.answer(request, options, query, FORMAT);
+    if (ViewedRequests.includes(request)) {
+      answer.run(); // without an authority it is forwarded, and the server creates one
+    } else {
+      ca.whenCreated(request, answer);
+    }
   }
 }

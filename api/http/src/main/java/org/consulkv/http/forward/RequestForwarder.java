@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.CacheConfig;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
@@ -14,11 +14,9 @@ import org.consulkv.http.route.Forwarder;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
-import org.consulkv.node.cache.CacheLimits;
-import org.consulkv.node.outage.LastKnown;
+import org.consulkv.node.cache.Views;
 import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
@@ -32,7 +30,6 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Forward;
 import org.consulkv.server.engine.log.ReplicaStatus;
-import org.jspecify.annotations.Nullable;
 
 /// Forwards requests to other agents and relays their responses.
 ///
@@ -56,29 +53,26 @@ public final class RequestForwarder implements Forwarder {
       Turns.forHolding(
           BODY_SLOTS, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("large requests")));
   private final Router router;
+  private final Views views;
   private final Optional<ReplicaStatus> replica;
   private final ForwardTimeouts timeouts;
   private final ReadYourWrites readYourWrites;
   private final StreamingForwarder streams;
-  private final CachingForwarder caching;
-  private final Optional<LastKnown> lastKnown;
 
   /// @param server empty on a client agent
   /// @param mayBlock runs blocking work
   public RequestForwarder(
       Router router,
+      Views views,
       Optional<Server> server,
       ForwardTimeouts timeouts,
-      CacheConfig cache,
-      Optional<LastKnown> lastKnown,
       Executor mayBlock) {
-    this.lastKnown = lastKnown;
     this.router = router;
+    this.views = views;
     replica = server.map(Server::replica);
     this.timeouts = timeouts;
     readYourWrites = new ReadYourWrites(server, router.timers());
     streams = new StreamingForwarder(router, readYourWrites, mayBlock);
-    caching = new CachingForwarder(router, timeouts, CacheLimits.of(cache, HeapShare.AGENT_CACHE));
   }
 
   @Override
@@ -158,7 +152,7 @@ public final class RequestForwarder implements Forwarder {
         answer,
         (found, failure) -> {
           if (failure == null) {
-            relay(request, found, relayFrom(router.anyServer()));
+            relay(request, router.anyServer(), found);
           } else if (RpcErrors.isOutage(failure)
               && ApiErrors.asApi(failure).kind() == ErrorKind.REFUSED) {
             request.exchange().loop().execute(again); // no server has executed it
@@ -220,36 +214,18 @@ public final class RequestForwarder implements Forwarder {
       streams.send(request, destination, request(request, false));
       return;
     }
-    Runnable uncached = () -> sendUncached(request, destination, sender);
-    if (caching.handles(request) && !isForeignToken(request)) {
-      relayed(request, caching.forward(request, sender), CachingForwarder::relay, uncached);
-    } else {
-      uncached.run();
-    }
-  }
-
-  private void sendUncached(
-      ApiRequest request,
-      Destination destination,
-      Function<RoutedCall, CompletableFuture<Bytes>> sender) {
-    RoutedCall call = routedCall(request, false, request.startNanos());
-    Optional<ForwardedStaleRead> stale =
-        lastKnown.isEmpty() ? Optional.empty() : ForwardedStaleRead.of(request, call, sender);
-    if (stale.isEmpty()) {
-      relayed(request, inTurn(request, call, sender), relayFrom(destination), null);
-      return;
-    }
-    LastKnown known = lastKnown.orElseThrow();
-    relayed(
-        request,
-        known.answers().read(stale.get()),
-        (_, result) ->
-            result
-                .age()
-                .ifPresentOrElse(
-                    age -> request.send(stale.get().lastKnown(result.answer(), age, known.local())),
-                    () -> relayFrom(destination).send(request, result.answer())),
-        null);
+    CompletableFuture<Bytes> answer =
+        inTurn(request, routedCall(request, false, request.startNanos()), sender);
+    cancelOnDisconnect(request, answer);
+    AsyncErrors.whenDone(
+        answer,
+        (found, failure) -> {
+          if (failure == null) {
+            relay(request, destination, found);
+          } else if (!answer.isCancelled()) {
+            request.sendError(failure);
+          }
+        });
   }
 
   private <T> CompletableFuture<T> inTurn(
@@ -260,12 +236,6 @@ public final class RequestForwarder implements Forwarder {
     }
     return RequestBudget.callerId(request)
         .thenCompose(caller -> largeBodies.run(caller, slots, 0, () -> sender.apply(call)));
-  }
-
-  /// Whether this server cannot confirm the token. It may be a local one of the other datacenter,
-  /// so that one decides each time.
-  private boolean isForeignToken(ApiRequest request) {
-    return replica.isPresent() && request.api().access().hasExpired(request.effectiveToken());
   }
 
   /// Refuses a request that was forwarded too often: agents that disagree about the leader or a
@@ -307,34 +277,6 @@ public final class RequestForwarder implements Forwarder {
         true);
   }
 
-  /// Sends a response of another agent to the client.
-  private interface Relay<T> {
-    void send(ApiRequest request, T answer);
-  }
-
-  /// @param uncached forwards the request again if its response is too long for the cache
-  private static <T> void relayed(
-      ApiRequest request,
-      CompletableFuture<T> answer,
-      Relay<T> relay,
-      @Nullable Runnable uncached) {
-    cancelOnDisconnect(request, answer);
-    var _ =
-        answer.whenComplete((found, failure) -> {
-          if (answer.isCancelled()) {
-            return; // the client has disconnected
-          }
-          if (failure != null && uncached != null && CachingForwarder.isTooLong(failure)) {
-            request.exchange().loop().execute(uncached);
-          } else if (failure != null) {
-            CachingForwarder.refusal(failure)
-                .ifPresentOrElse(request::send, () -> request.sendError(failure));
-          } else {
-            relay(request, found, relay);
-          }
-        });
-  }
-
   /// Relays the response to a write once this server has applied it.
   private void relayWhenApplied(ApiRequest request, boolean isRead, Bytes answer) {
     ForwardedResponse response;
@@ -344,12 +286,7 @@ public final class RequestForwarder implements Forwarder {
       request.sendError(e);
       return;
     }
-    Runnable relay =
-        () ->
-            relay(
-                request,
-                response,
-                (_, _) -> relayFrom(new Destination.Leader(), request, response));
+    Runnable relay = () -> relay(request, new Destination.Leader(), () -> response);
     if (request.methodName().equals("GET") || isRead) {
       relay.run();
     } else {
@@ -357,26 +294,27 @@ public final class RequestForwarder implements Forwarder {
     }
   }
 
-  private Relay<Bytes> relayFrom(Destination destination) {
-    return (request, answer) -> relayFrom(destination, request, ForwardedResponse.decode(answer));
+  private void relay(ApiRequest request, Destination destination, Bytes answer) {
+    relay(request, destination, () -> ForwardedResponse.decode(answer));
   }
 
   /// Relays the response. If it is too long for a message, the request is repeated as a stream,
   /// without blocking: the blocking query has already ended.
-  private void relayFrom(Destination destination, ApiRequest request, ForwardedResponse response) {
-    if (!response.isLong()) {
-      request.send(response.reply());
-    } else if (!request.exchange().returnForStreaming()) {
-      streams.send(
-          request,
-          destination,
-          request(request, destination instanceof Destination.Leader).withoutWaiting());
-    }
-  }
-
-  private static <T> void relay(ApiRequest request, T answer, Relay<T> relay) {
+  private void relay(
+      ApiRequest request, Destination destination, Supplier<ForwardedResponse> answer) {
     try {
-      relay.send(request, answer);
+      ForwardedResponse response = answer.get();
+      if (response.status() == 403 && replica.isEmpty()) {
+        views.recheck(request.effectiveToken());
+      }
+      if (!response.isLong()) {
+        request.send(response.reply());
+      } else if (!request.exchange().returnForStreaming()) {
+        streams.send(
+            request,
+            destination,
+            request(request, destination instanceof Destination.Leader).withoutWaiting());
+      }
     } catch (RuntimeException e) {
       request.sendError(e);
     }

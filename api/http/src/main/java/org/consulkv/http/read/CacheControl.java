@@ -36,11 +36,12 @@ public record CacheControl(
 
   /// The oldest acceptable response if no newer one is available; negative if none is acceptable.
   public Duration oldest() {
-    if (!mustRevalidate && maxAge.isEmpty()) {
-      return FOREVER;
-    }
-    Duration fresh = mustRevalidate ? Duration.ofNanos(-1) : maxAge.orElse(FOREVER);
-    return staleIfError.filter(most -> most.compareTo(fresh) > 0).orElse(fresh);
+    return staleIfError.filter(most -> most.compareTo(fresh()) > 0).orElse(fresh());
+  }
+
+  /// The oldest acceptable response while a newer one is available; negative if none is.
+  Duration fresh() {
+    return mustRevalidate ? Duration.ofNanos(-1) : maxAge.orElse(FOREVER);
   }
 
   private static Duration seconds(String[] parts) {

@@ -13,8 +13,8 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.node.cache.ViewReads;
 import org.consulkv.node.metrics.Metrics.Counter;
-import org.consulkv.node.view.ViewReads;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.WaitTimes;
@@ -27,6 +27,7 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.view.ResultSubject;
 import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +43,12 @@ public final class ReadHandler {
   private final WaitTimes times;
   private final Counter queries;
 
-  /// Null on a server.
-  private final @Nullable ViewReads views;
+  private final ViewReads views;
 
-  private final ResponseCache responseCache = new ResponseCache(HeapShare.RESPONSES::bytes);
+  private final ResponseCache responseCache =
+      new ResponseCache(() -> HeapShare.RESPONSES.bytes() / 8 * 7);
   private final CachedReadHistory cachedReads =
-      new CachedReadHistory(HeapShare.CACHED_READS::bytes);
+      new CachedReadHistory(() -> HeapShare.RESPONSES.bytes() / 8);
 
   /// @param contact reports when this agent last heard from the leader
   public ReadHandler(
@@ -56,8 +57,8 @@ public final class ReadHandler {
       Duration defaultWait,
       Duration maxWait,
       Counter queries,
-      Optional<ViewReads> views) {
-    this.views = views.orElse(null);
+      ViewReads views) {
+    this.views = views;
     this.contact = contact;
     this.queries = queries;
     times = new WaitTimes(randomSource, defaultWait, maxWait);
@@ -69,11 +70,6 @@ public final class ReadHandler {
   /// @throws org.consulkv.server.engine.error.ApiException if a parameter is malformed, or two
   ///   contradict each other
   public ReadOptions options(ApiRequest request) {
-    return requestedOptions(request);
-  }
-
-  /// As [#options], for a request that another agent answers.
-  public static ReadOptions requestedOptions(ApiRequest request) {
     ReadOptions requested = ReadOptions.of(request);
     Duration maxStale =
         requested.consistency() == Consistency.DEFAULT ? maxStaleByDefault(request) : null;
@@ -116,11 +112,10 @@ public final class ReadHandler {
       Read<T> read,
       ResponseFormat<T> format) {
     var encoder = new Formatter<>(format, request.pretty(), !selectsByContent(request));
-    if (views != null
+    queries.add(1);
+    if (ViewedRequests.includes(request)
         && read instanceof ViewRead<?, T> viewed
-        && ViewedRequests.includes(request)
-        && ViewedRead.applies(options, viewed)) {
-      queries.add(1);
+        && viewed.subject().filter(subject -> ViewedRead.applies(options, subject)).isPresent()) {
       new ViewedRead<T>(this, request, options, query).start(views, viewed, encoder);
       return;
     }
@@ -128,7 +123,6 @@ public final class ReadHandler {
         query.blocks()
             ? new BlockedRead<>(this, request, options)
             : new ImmediateRead<>(request, options);
-    queries.add(1);
     request.api().gateway().run(request.admitted(), read, query, encoder, reader);
   }
 
@@ -152,6 +146,14 @@ public final class ReadHandler {
   /// As [#read], for an action that is a query.
   public <R> void run(
       ApiRequest request, ReadOptions options, Action<R> action, BiConsumer<R, ReadOptions> then) {
+    if (ViewedRequests.includes(request)
+        && action instanceof ResultSubject.Whole<?> subject
+        && ViewedRead.applies(options, subject)) {
+      @SuppressWarnings("unchecked") // both types are that of the action's result
+      var cacheable = (ResultSubject.Whole<R>) subject;
+      ViewedRead.run(views.views(), request, options, cacheable, then);
+      return;
+    }
     Admitted admitted = request.admitted();
     request.follow(
         request.api().gateway().run(admitted, action, options.query(0)),
@@ -304,18 +306,7 @@ public final class ReadHandler {
       ReadOptions options,
       Indexed<ReadResult<T>> result,
       boolean hasToken) {
-    return head(reply, route, options, result, hasToken, contact);
-  }
-
-  /// @param leader reports when the source of the result last heard from the leader
-  <T> Response head(
-      Response reply,
-      Route route,
-      ReadOptions options,
-      Indexed<ReadResult<T>> result,
-      boolean hasToken,
-      Supplier<ReplicaStatus.Contact> leader) {
-    queryHeaders(reply, options, result.index(), leader);
+    queryHeaders(reply, options, result.index());
     if (hasToken && result.value().isFiltered()) {
       reply.header(Headers.FILTERED, "true");
     }
@@ -330,48 +321,41 @@ public final class ReadHandler {
 
   /// Adds the headers with the index and the state of the leader, and those of [#cacheHeaders].
   public Response queryHeaders(Response reply, ReadOptions options, long index) {
-    return queryHeaders(reply, options, index, contact);
-  }
 
-  private static Response queryHeaders(
-      Response reply, ReadOptions options, long index, Supplier<ReplicaStatus.Contact> leader) {
     reply.index(index);
-    var _ = cacheHeaders(reply, options, leader);
+    var _ = cacheHeaders(reply, options);
     if (options.streams()) {
       return reply.headerLines(Headers.STREAMED);
     }
-    return leaderHeaders(reply, options, leader).headerLines(Headers.QUERY_BACKEND);
+    return leaderHeaders(reply, options).headerLines(Headers.QUERY_BACKEND);
   }
 
   /// Adds `X-Cache` and `Age` if the client sent `?cached`.
   public Response cacheHeaders(Response reply, ReadOptions options) {
-    return cacheHeaders(reply, options, contact);
-  }
 
-  private static Response cacheHeaders(
-      Response reply, ReadOptions options, Supplier<ReplicaStatus.Contact> leader) {
     return switch (options.cached()) {
       case NO -> reply;
       case MISS -> reply.cache(Response.CacheStatus.MISS);
-      case HIT -> reply.cache(new Response.CacheStatus(true, age(options, leader)));
+      case HIT -> reply.cache(new Response.CacheStatus(true, age(options)));
     };
   }
 
-  private static long age(ReadOptions options, Supplier<ReplicaStatus.Contact> contact) {
-    return options.consistency() == Consistency.STALE ? contact.get().last().toSeconds() : 0;
+  private long age(ReadOptions options) {
+    boolean hasAge = options.ofView() != null || options.consistency() == Consistency.STALE;
+    return hasAge ? contact(options).last().toSeconds() : 0;
+  }
+
+  private ReplicaStatus.Contact contact(ReadOptions options) {
+    return options.ofView() != null ? options.ofView() : contact.get();
   }
 
   /// Adds `X-Consul-KnownLeader` and `X-Consul-LastContact`.
   public Response leaderHeaders(Response reply, ReadOptions options) {
-    return leaderHeaders(reply, options, contact);
-  }
 
-  private static Response leaderHeaders(
-      Response reply, ReadOptions options, Supplier<ReplicaStatus.Contact> contact) {
     if (options.consistency() != Consistency.STALE) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }
-    ReplicaStatus.Contact leader = contact.get();
+    ReplicaStatus.Contact leader = contact(options);
     if (leader.isCurrent()) {
       return reply.headerLines(Headers.LEADER_IS_HERE);
     }

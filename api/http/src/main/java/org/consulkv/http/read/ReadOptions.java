@@ -7,11 +7,14 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.node.cache.ViewAnswer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.format.text.GoNumberParser;
+import org.jspecify.annotations.Nullable;
 
 /// How a client wants a read to be answered: consistency, blocking and caching.
 ///
@@ -22,6 +25,7 @@ import org.consulkv.server.format.text.GoNumberParser;
 /// @param cached the value of the header `X-Cache`
 /// @param maxLeaderless for how long there may have been no leader if the current state is returned
 ///   without one; negative if it must not be
+/// @param ofView how recent the view is that has answered; null if the state of this server has
 public record ReadOptions(
     Consistency consistency,
     Optional<Duration> maxStale,
@@ -29,14 +33,22 @@ public record ReadOptions(
     Duration maxWait,
     boolean streams,
     CacheStatus cached,
-    Duration maxLeaderless) {
-
+    Duration maxLeaderless,
+    ReplicaStatus.@Nullable Contact ofView) {
   public static final ReadOptions PLAIN = new ReadOptions(Consistency.DEFAULT, 0, Duration.ZERO);
 
   public static final ReadOptions STALE = new ReadOptions(Consistency.STALE, 0, Duration.ZERO);
 
   public ReadOptions(Consistency consistency, long index, Duration maxWait) {
-    this(consistency, Optional.empty(), index, maxWait, false, CacheStatus.NO, QueryOptions.NEVER);
+    this(
+        consistency,
+        Optional.empty(),
+        index,
+        maxWait,
+        false,
+        CacheStatus.NO,
+        QueryOptions.NEVER,
+        null);
   }
 
   /// Reads the parameters and headers of a request.
@@ -61,7 +73,7 @@ public record ReadOptions(
     Optional<Duration> maxStale = maxStale(query.first("max_stale"));
     Consistency consistency = consistency(query, maxStale.isPresent());
     return new ReadOptions(
-        consistency, maxStale, index, maxWait, false, CacheStatus.NO, QueryOptions.NEVER);
+        consistency, maxStale, index, maxWait, false, CacheStatus.NO, QueryOptions.NEVER, null);
   }
 
   private static long index(String text) {
@@ -113,21 +125,30 @@ public record ReadOptions(
 
   /// The same, with the headers of the streaming backend.
   public ReadOptions streaming() {
-    return new ReadOptions(consistency, maxStale, index, maxWait, true, cached, maxLeaderless);
+    return new ReadOptions(
+        consistency, maxStale, index, maxWait, true, cached, maxLeaderless, ofView);
   }
 
   ReadOptions staleForAtMost(Duration age) {
     return new ReadOptions(
-        Consistency.STALE, Optional.of(age), index, maxWait, streams, cached, maxLeaderless);
+        Consistency.STALE,
+        Optional.of(age),
+        index,
+        maxWait,
+        streams,
+        cached,
+        maxLeaderless,
+        ofView);
   }
 
   ReadOptions with(CacheStatus status) {
-    return new ReadOptions(consistency, maxStale, index, maxWait, streams, status, maxLeaderless);
+    return new ReadOptions(
+        consistency, maxStale, index, maxWait, streams, status, maxLeaderless, ofView);
   }
 
   /// The same, for a client that accepts the current state after so long without a leader.
   ReadOptions withoutLeaderFor(Duration limit) {
-    return new ReadOptions(consistency, maxStale, index, maxWait, streams, cached, limit);
+    return new ReadOptions(consistency, maxStale, index, maxWait, streams, cached, limit, ofView);
   }
 
   /// The options as the headers of a response report them.
@@ -138,11 +159,38 @@ public record ReadOptions(
           consistency != Consistency.STALE
               ? this
               : new ReadOptions(
-                  Consistency.DEFAULT, maxStale, index, maxWait, streams, cached, maxLeaderless);
+                  Consistency.DEFAULT,
+                  maxStale,
+                  index,
+                  maxWait,
+                  streams,
+                  cached,
+                  maxLeaderless,
+                  ofView);
       case LEADERLESS ->
           new ReadOptions(
-              Consistency.STALE, maxStale, index, maxWait, streams, CacheStatus.HIT, maxLeaderless);
+              Consistency.STALE,
+              maxStale,
+              index,
+              maxWait,
+              streams,
+              CacheStatus.HIT,
+              maxLeaderless,
+              ofView);
     };
+  }
+
+  /// The options as the headers of a response from the cache report them.
+  ReadOptions answered(ViewAnswer<?> answer) {
+    CacheStatus status = isCached() && !answer.wasKnown() ? CacheStatus.MISS : cached;
+    return new ReadOptions(
+            consistency, maxStale, index, maxWait, streams, status, maxLeaderless, answer.contact())
+        .answered(
+            switch (answer.source()) {
+              case LEADER -> Freshness.CURRENT;
+              case SERVER -> Freshness.STALE;
+              case LAST_KNOWN -> Freshness.LEADERLESS;
+            });
   }
 
   /// The options for the gateway, without a wait.

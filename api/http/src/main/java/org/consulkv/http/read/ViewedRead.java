@@ -1,25 +1,35 @@
 package org.consulkv.http.read;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.node.view.Demand;
-import org.consulkv.node.view.ViewAnswer;
-import org.consulkv.node.view.ViewReads;
+import org.consulkv.node.cache.Demand;
+import org.consulkv.node.cache.NoViewException;
+import org.consulkv.node.cache.ViewAnswer;
+import org.consulkv.node.cache.ViewReads;
+import org.consulkv.node.cache.Views;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.log.Consistency;
-import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.ResultEncoder;
+import org.consulkv.server.engine.view.ResultSubject;
+import org.consulkv.server.engine.view.RowSubject;
+import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 
-/// Sends the result of a read that a client agent answers from a view, or forwards its request.
+/// Sends the result of a read that this agent answers from a view, or forwards its request.
 ///
 /// Threading: its connection's event loop.
 final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingResponse {
@@ -39,22 +49,74 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
     this.query = query;
   }
 
-  static boolean applies(ReadOptions options, ViewRead<?, ?> read) {
-    return options.consistency() != Consistency.CONSISTENT
-        && (options.blocks() || options.isCached() || options.consistency() == Consistency.STALE)
-        && read.subject().isPresent();
+  /// A default blocking query gains from a view only if its changes travel.
+  static boolean applies(ReadOptions options, Subject<?> subject) {
+    return options.isCached()
+        || options.consistency() == Consistency.STALE
+        || (options.blocks() && subject instanceof RowSubject<?>);
   }
 
-  void start(ViewReads views, ViewRead<?, T> read, ResultEncoder<T, ReadResult<T>> encoder) {
+  /// As in Consul, `Cache-Control` does not limit a cached answer that is kept up to date.
+  private static Demand demand(ApiRequest request, ReadOptions options, boolean canFollow) {
     Demand.Level level =
         options.isCached()
             ? Demand.Level.CACHED
             : options.consistency() == Consistency.STALE
                 ? Demand.Level.STALE
                 : Demand.Level.LINEARIZABLE;
-    var demand =
-        new Demand(level, query.maxStale(), options.blocks() || options.isCached(), TIMEOUT);
-    views.read(read, request.effectiveToken(), demand, query, encoder, this);
+    Duration maxStale = options.maxStale().orElse(QueryOptions.ANY_AGE);
+    String header =
+        options.isCached() && canFollow ? "" : request.header(HttpHeaderNames.CACHE_CONTROL);
+    boolean follows = options.blocks() || options.isCached();
+    if (header.isEmpty()) {
+      return new Demand(level, maxStale, follows, TIMEOUT);
+    }
+    CacheControl control = CacheControl.of(header);
+    return new Demand(
+        level,
+        maxStale,
+        Collections.min(List.of(maxStale, control.fresh())),
+        Collections.min(List.of(maxStale, control.oldest())),
+        follows,
+        TIMEOUT,
+        false);
+  }
+
+  /// Answers with the cached result of an action, which cannot block.
+  static <R> void run(
+      Views views,
+      ApiRequest request,
+      ReadOptions options,
+      ResultSubject.Whole<R> action,
+      BiConsumer<R, ReadOptions> then) {
+    request.follow(
+        views
+            .get(
+                action,
+                ViewedRequests.datacenter(request),
+                request.effectiveToken(),
+                demand(request, options, false))
+            .<Runnable>handle((answer, failure) -> {
+              if (failure == null) {
+                return () -> then.accept(action.toResult(answer.value()), options.answered(answer));
+              }
+              return AsyncErrors.cause(failure) instanceof NoViewException
+                  ? () -> ViewedRequests.forward(request)
+                  : () -> request.fail(AsyncErrors.cause(failure));
+            }),
+        Runnable::run);
+  }
+
+  void start(ViewReads views, ViewRead<?, T> read, ResultEncoder<T, ReadResult<T>> encoder) {
+    Demand demand = demand(request, options, true);
+    views.read(
+        read,
+        ViewedRequests.datacenter(request),
+        request.effectiveToken(),
+        demand,
+        query,
+        encoder,
+        this);
   }
 
   @Override
@@ -70,24 +132,13 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   @Override
   public void answer(ViewAnswer<Indexed<ReadResult<T>>> answer) {
     ReadResult<T> found = answer.value().value();
-    ReadOptions reported =
-        options.isCached() && !answer.wasKnown()
-            ? options.with(ReadOptions.CacheStatus.MISS)
-            : options;
-    Freshness freshness =
-        switch (answer.source()) {
-          case LEADER -> Freshness.CURRENT;
-          case SERVER -> Freshness.STALE;
-          case LAST_KNOWN -> Freshness.LEADERLESS;
-        };
     Response reply =
         reading.head(
             request.reply(found.status()),
             request.route(),
-            reported.answered(freshness),
+            options.answered(answer),
             answer.value(),
-            request.hasToken(),
-            answer::contact);
+            request.hasToken());
     ByteBufAllocator allocator = request.exchange().allocator();
     request.send(
         options.blocks() ? found.addSharedTo(reply, allocator) : found.addTo(reply, allocator));
@@ -111,7 +162,7 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
       // The server adds up to a sixteenth again.
       request.overrideParameter("wait", Math.max(1, leftMillis * 16 / 17) + "ms");
     }
-    request.api().forwarder().of(request).toServer();
+    ViewedRequests.forward(request);
   }
 
   @Override

@@ -21,24 +21,23 @@ public final class Api {
   private final Authenticator access;
   private final BodyDecoder bodies;
 
-  private final boolean hasViews;
+  private final boolean isServer;
   private final byte[] commonHeaders;
 
-  /// @param hasViews true on a client agent
   public Api(
       ApiConfig config,
       Gateway gateway,
       Forwarder forwarder,
       Authenticator access,
       BodyDecoder bodies,
-      boolean hasViews) {
+      boolean isServer) {
     this.config = config;
     this.gateway = gateway;
     this.forwarder = forwarder;
     this.access = access;
     this.bodies = bodies;
 
-    this.hasViews = hasViews;
+    this.isServer = isServer;
     String policy = "X-Consul-Default-Acl-Policy: " + config.defaultAclPolicy() + "\r\n";
     commonHeaders = policy.getBytes(ISO_8859_1);
   }
@@ -63,8 +62,8 @@ public final class Api {
     return bodies;
   }
 
-  boolean hasViews() {
-    return hasViews;
+  boolean isServer() {
+    return isServer;
   }
 
   /// A response with the headers that all endpoints share.

@@ -196,9 +196,10 @@ public final class ApiRequest implements Admission {
 
   private Envelope limited(Envelope made) {
     String name = route.path();
-    return placement() == Placement.AGENT || route.has(Route.Trait.FOR_OPERATORS)
+    Placement placement = required().placement();
+    return placement == Placement.AGENT || route.has(Route.Trait.FOR_OPERATORS)
         ? made
-        : made.limitedAs(name, isWrite() && placement() != Placement.HEALTHY_SERVER);
+        : made.limitedAs(name, isWrite() && placement != Placement.HEALTHY_SERVER);
   }
 
   @Override
@@ -287,7 +288,7 @@ public final class ApiRequest implements Admission {
   /// Where the request is sent before it is parsed.
   @Override
   public Placement placement() {
-    return ViewedRequests.includes(this) ? Placement.DATACENTER : required().placement();
+    return ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
   }
 
   public static ApiException badRequest(String message) {

@@ -44,12 +44,11 @@ public final class Route {
     /// The request body of a PUT and the response body of a GET are streamed.
     STREAMS_BODY,
 
-    /// With `?cached`, client agents cache responses and keep them up to date with blocking
-    /// queries.
+    /// With `?cached`, client agents answer from a view that they follow.
     CACHED_AND_REFRESHED,
-    /// Client agents answer blocking, cached and stale reads from their views, if these suffice.
+    /// Client agents also answer blocking queries from views, of which only the changes travel.
     VIEWED,
-    /// With `?cached`, client agents cache responses, which are used up to the requested age.
+    /// With `?cached`, client agents answer from a view up to the requested age.
     CACHED
   }
 

@@ -2,29 +2,62 @@ package org.consulkv.http.route;
 
 import org.consulkv.http.request.QueryString;
 import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.gateway.Forward;
 
-/// Selects the requests that a client agent may be able to answer from a view. Default reads that
-/// do not block are forwarded, because confirming a view takes as long.
+/// Selects the requests that this agent may be able to answer from its cache. It parses those, and
+/// does not forward them at once. Servers check their tokens, when they send the view or get the
+/// request.
 public final class ViewedRequests {
   private ViewedRequests() {}
 
-  /// Whether this agent parses the request, and does not forward it at once. Servers check its
-  /// token, when they send the view or get the request.
+  /// Default reads that do not block are forwarded, because confirming a view takes as long.
   public static boolean includes(ApiRequest request) {
-    if (!request.api().hasViews()
-        || !request.route().has(Route.Trait.VIEWED)
-        || !request.methodName().equals("GET")) {
+    Route route = request.route();
+    if (request.api().isServer()
+        ? !asksOtherDatacenter(request)
+        : !request.methodName().equals("GET")) {
       return false;
     }
+    boolean hasRows = route.has(Route.Trait.VIEWED);
     QueryString query = request.query();
-    String datacenter = request.datacenter();
-    return (datacenter.isEmpty() || datacenter.equals(request.agentDatacenter()))
+    return (hasRows || route.has(Route.Trait.CACHED) || route.has(Route.Trait.CACHED_AND_REFRESHED))
         && !query.has("consistent")
-        && (query.has("index")
-            || query.has("cached")
+        && (query.has("cached")
             || query.has("stale")
             || query.has("max_stale")
-            || !request.settings().discoveryMaxStale().isZero());
+            || !request.settings().discoveryMaxStale().isZero()
+            || (hasRows && query.has("index") && !leavesDatacenter(request)));
+  }
+
+  /// A token that this server does not know may be a local one of the other datacenter, so that one
+  /// decides each time.
+  private static boolean asksOtherDatacenter(ApiRequest request) {
+    return leavesDatacenter(request)
+        && request.query().has("cached")
+        && request.methodName().equals("GET")
+        && request.origin().isEmpty()
+        && request.api().forwarder().of(request).knows(request.datacenter())
+        && !request.api().access().hasExpired(request.effectiveToken());
+  }
+
+  private static boolean leavesDatacenter(ApiRequest request) {
+    String named = request.datacenter();
+    return !named.isEmpty() && !named.equals(request.api().config().datacenter());
+  }
+
+  /// The datacenter whose data the request reads.
+  public static String datacenter(ApiRequest request) {
+    return leavesDatacenter(request) ? request.datacenter() : request.api().config().datacenter();
+  }
+
+  /// Lets a server answer a request that the cache cannot.
+  public static void forward(ApiRequest request) {
+    Forward forward = request.api().forwarder().of(request);
+    if (request.api().isServer()) {
+      forward.toDatacenter(request.datacenter());
+    } else {
+      forward.toServer();
+    }
   }
 
   /// Calls the endpoint. A server reports what is wrong with a request that this agent parses,
@@ -36,7 +69,7 @@ public final class ViewedRequests {
       if (!includes(request)) {
         throw invalid;
       }
-      request.api().forwarder().of(request).toServer();
+      forward(request);
     }
   }
 }

@@ -118,7 +118,16 @@ public final class BoundedCache<K, V> {
     return value;
   }
 
-  /// The entry that is being put is not in `order` yet.
+  /// The entry that is being put is not in `order` yet. Returns the value that eviction would take
+  /// next, for a caller that limits several caches together. The cache must not be empty.
+  public synchronized V nextToEvict() {
+    for (int left = order.size(); left > 0 && order.getFirst().wasRead; left--) {
+      order.getFirst().wasRead = false;
+      order.addLast(order.getFirst());
+    }
+    return order.getFirst().value;
+  }
+
   private boolean isOver(long limit) {
     return usedBytes > limit || order.size() >= maxEntries;
   }

@@ -53,21 +53,14 @@ public enum HeapShare {
   /// Encoded responses to reads, with their queries.
   RESPONSES(Scope.AGENT, 64, 64, 64),
 
-  /// The queries of requests with `?cached`.
-  CACHED_READS(Scope.AGENT, 512, 1024, 16),
-
   /// The names of the keys that were sent to streams of passing keys; on a client agent, those of
   /// the instances that were sent to streams of services.
   PASSING_SETS(Scope.AGENT, 256, 256, 32),
 
-  /// Responses to forwarded requests with `?cached`.
-  AGENT_CACHE(Scope.AGENT, 256, 64, 64),
-
-  /// The views of a client agent; on a server, the ids of their rows and of recent changes.
-  VIEWS(Scope.AGENT, 128, 12),
-
-  /// The last answers of servers to DNS questions and stale reads that have no view.
-  LAST_ANSWERS(Scope.AGENT, 2048, 64, 64),
+  /// The cache of reads: all views of a client agent, and those of other datacenters on a server.
+  CACHE(Scope.AGENT, 128, 8),
+  /// The ids of the rows of the views that a server sends, and of their recent changes.
+  VIEW_HISTORY(Scope.AGENT, 128, 0),
 
   /// The settings of proxies, and empty values, as Consul's agents sent them.
   PROXIES(Scope.AGENT, 512, 0, 64),

@@ -1,6 +1,7 @@
 package org.consulkv.state.codec;
 
 import java.io.IOException;
+import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.rpc.RpcException;
 
@@ -66,6 +67,26 @@ public abstract class MessageCodec<T> {
       throw new RpcException(
           RpcException.Reason.REFUSED, "malformed request: " + e.getMessage(), e);
     }
+  }
+
+  /// Returns a codec for another type, whose values are sent as these messages.
+  ///
+  /// @param other the class of those values
+  @SuppressWarnings("unchecked") // there are no class literals of generic types
+  public final <U> MessageCodec<U> converted(
+      Class<? super U> other, Function<U, T> toMessage, Function<T, U> fromMessage) {
+    MessageCodec<T> message = this;
+    return new MessageCodec<>((Class<U>) other, kind, table) {
+      @Override
+      public void write(U value, MessageWriter out) {
+        message.write(toMessage.apply(value), out);
+      }
+
+      @Override
+      protected U readFields(MessageReader in) throws IOException {
+        return fromMessage.apply(message.readFields(in));
+      }
+    };
   }
 
   /// @throws IOException like [#read]

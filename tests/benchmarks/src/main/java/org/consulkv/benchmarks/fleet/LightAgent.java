@@ -13,13 +13,13 @@ import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.LogLevel;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.node.RunningAgent;
+import org.consulkv.node.cache.Demand;
+import org.consulkv.node.cache.ViewReads;
+import org.consulkv.node.cache.Views;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.AgentIdentity;
 import org.consulkv.node.log.LogControl;
 import org.consulkv.node.log.LogStream;
-import org.consulkv.node.view.Demand;
-import org.consulkv.node.view.ViewReads;
-import org.consulkv.node.view.Views;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
@@ -74,7 +74,7 @@ final class LightAgent implements AutoCloseable {
     var dependencies =
         new AgentDependencies(identity, new NoLog(), this::load, new SystemClock(), timers, random);
     agent = RunningAgent.startEmbedded(load(), dependencies, network);
-    views = agent.views().orElseThrow();
+    views = agent.views();
     var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());
     key = new Watch<>(reads, new KvReads.Get(Key.of(Fleet.KEY)), timers, failures);
     instances = loadBalancer ? new Watch<>(reads, new CurrentView<>(WEB), timers, failures) : null;
@@ -96,7 +96,7 @@ final class LightAgent implements AutoCloseable {
     }
     agent.registrations().heartbeat("service:web-1", CheckStatus.PASSING, "");
     agent.registrations().heartbeat("service:web-2", CheckStatus.PASSING, "");
-    CompletableFuture<?> answer = views.get(WEB, "", DNS);
+    CompletableFuture<?> answer = views.get(WEB, "", "", DNS);
     var _ =
         answer.whenComplete((_, failure) -> {
           if (failure != null && !closed) {

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.node.view.Demand;
-import org.consulkv.node.view.ViewAnswer;
-import org.consulkv.node.view.ViewReads;
+import org.consulkv.node.cache.Demand;
+import org.consulkv.node.cache.ViewAnswer;
+import org.consulkv.node.cache.ViewReads;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -55,6 +55,7 @@ final class Watch<T> implements ViewReads.Receiver<T> {
     if (!stopped) {
       reads.read(
           read,
+          "",
           "",
           DEFAULT,
           QueryOptions.DEFAULT.blocking(index, WAIT),

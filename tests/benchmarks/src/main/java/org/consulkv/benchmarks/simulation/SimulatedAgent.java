@@ -20,7 +20,6 @@ import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.node.cache.CacheCounters;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
 import org.consulkv.node.keycheck.NodeKeyChecks;
@@ -151,8 +150,7 @@ final class SimulatedAgent {
         network.timersOf(machine),
         network.random,
         RpcRateLimiter.NONE,
-        _ -> {},
-        new CacheCounters(_ -> {}, _ -> {}, _ -> {}));
+        _ -> {});
   }
 
   void register(int port) {

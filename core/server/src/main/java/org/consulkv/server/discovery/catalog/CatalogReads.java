@@ -17,6 +17,7 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.ResultSubject.CachedRead;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.server.engine.view.ViewRead;
@@ -77,7 +78,9 @@ public final class CatalogReads {
   }
 
   /// The names of all services, each with the tags of its instances.
-  public record Services() implements CatalogRead<Map<String, SortedSet<String>>> {
+  public record Services()
+      implements CatalogRead<Map<String, SortedSet<String>>>,
+          CachedRead<Map<String, SortedSet<String>>> {
     @Override
     public Indexed<Map<String, SortedSet<String>>> evaluate(ReadContext context) {
       return context.store().digests().tags(context.snapshot(), context.watches());
@@ -99,9 +102,16 @@ public final class CatalogReads {
   /// node, the selection therefore sees only the name and the tags.
   ///
   /// @param meta key-value pairs that the node must have
-  public record SelectedServices(Map<String, String> meta, Filter<Instance> selection)
-      implements CatalogRead<Map<String, SortedSet<String>>> {
+  /// @param selection the text of a filter of instances
+  public record SelectedServices(Map<String, String> meta, String selection)
+      implements CatalogRead<Map<String, SortedSet<String>>>,
+          CachedRead<Map<String, SortedSet<String>>> {
     private static final Node HIDDEN = new Node("", "", "", "", null, null, 0, 0);
+
+    @Override
+    public void validate() {
+      var _ = Filter.parse(selection, CatalogSelectors.INSTANCE);
+    }
 
     @Override
     public Indexed<Map<String, SortedSet<String>>> evaluate(ReadContext context) {
@@ -123,7 +133,9 @@ public final class CatalogReads {
         }
       }
       Map<String, SortedSet<String>> services = new TreeMap<>();
-      selection.of(visible).forEach(instance -> add(services, instance.service()));
+      Filter.parse(selection, CatalogSelectors.INSTANCE)
+          .of(visible)
+          .forEach(instance -> add(services, instance.service()));
       return new Indexed<>(index, services);
     }
 
@@ -167,25 +179,27 @@ public final class CatalogReads {
           connect
               ? GatewayQueries.meshNodes(snapshot, context.watches(), service)
               : CatalogQueries.serviceNodes(snapshot, context.watches(), service);
-      return found.map(all -> select(all, snapshot));
+      return found.map(all -> select(all, options, snapshot));
     }
 
     @Override
     public Optional<Subject<Health>> subject() {
-      return options.isInNaturalOrder() && !connect
-          ? Optional.of(new ServiceSubject(service))
-          : Optional.empty();
+      HealthReads.Target target = connect ? HealthReads.Target.CONNECT : HealthReads.Target.DIRECT;
+      return Optional.of(InstanceLookup.subject(service, target, options.near()));
     }
 
     @Override
     public List<Instance> select(View<Health> view, Snapshot meter) {
       return select(
-          view.rows().stream().map(one -> new Instance(one.node(), one.service())).toList(), meter);
+          view.rows().stream().map(one -> new Instance(one.node(), one.service())).toList(),
+          options.unsorted(),
+          meter);
     }
 
-    private List<Instance> select(List<Instance> all, Snapshot snapshot) {
+    private List<Instance> select(
+        List<Instance> all, ListOptions<Instance> selection, Snapshot snapshot) {
       List<Instance> tagged = tagged(snapshot, all, Instance::service, tags);
-      return addresses.instances(options.of(snapshot, tagged, Instance::node));
+      return addresses.instances(selection.of(snapshot, tagged, Instance::node));
     }
 
     @Override

@@ -90,7 +90,23 @@ public final class HealthReads {
     /// and terminating gateways.
     CONNECT,
     /// The instances of the ingress gateways in front of it.
-    INGRESS
+    INGRESS;
+
+    Indexed<List<Health>> find(ReadContext context, String service) {
+      Snapshot snapshot = context.snapshot();
+      return switch (this) {
+        case DIRECT -> CatalogQueries.health(snapshot, context.watches(), service);
+        case CONNECT -> GatewayQueries.meshHealth(snapshot, context.watches(), service);
+        case INGRESS -> GatewayQueries.ingressHealth(snapshot, context.watches(), service);
+      };
+    }
+
+    /// Without it, a missing permission would look to a proxy like a service without instances.
+    Permission permission(String service) {
+      return this == DIRECT
+          ? Permission.NONE
+          : Permission.of(Resource.SERVICE, Access.READ, service);
+    }
   }
 
   /// The instances of a service that have all of the tags. As in Consul, tags have no effect on
@@ -109,33 +125,25 @@ public final class HealthReads {
 
     @Override
     public Indexed<List<Health>> evaluate(ReadContext context) {
-      Snapshot snapshot = context.snapshot();
-      WatchSet watches = context.watches();
-      Indexed<List<Health>> found =
-          switch (target) {
-            case DIRECT -> CatalogQueries.health(snapshot, watches, service);
-            case CONNECT -> GatewayQueries.meshHealth(snapshot, watches, service);
-            case INGRESS -> GatewayQueries.ingressHealth(snapshot, watches, service);
-          };
+      Indexed<List<Health>> found = target.find(context, service);
       InstanceSet all = InstanceSet.of(context.thresholds(), service, found.value());
       if (all.belowThreshold()
           && health != HealthFilter.ANY
           && context.authorizer().allows(Resource.SERVICE, Access.READ, service)) {
         context.reportBelowThreshold();
       }
-      return new Indexed<>(found.index(), select(all, context.authorizer(), snapshot));
+      return new Indexed<>(
+          found.index(), select(all, options, context.authorizer(), context.snapshot()));
     }
 
     @Override
     public Optional<Subject<Health>> subject() {
-      return options.isInNaturalOrder() && target == Target.DIRECT
-          ? Optional.of(new ServiceSubject(service))
-          : Optional.empty();
+      return Optional.of(InstanceLookup.subject(service, target, options.near()));
     }
 
     @Override
     public List<Health> select(View<Health> view, Snapshot meter) {
-      return select(InstanceSet.of(view), Authorizer.UNRESTRICTED, meter);
+      return select(InstanceSet.of(view), options.unsorted(), Authorizer.UNRESTRICTED, meter);
     }
 
     @Override
@@ -143,9 +151,10 @@ public final class HealthReads {
       return health != HealthFilter.ANY && view.head().belowThreshold();
     }
 
-    private List<Health> select(InstanceSet all, Authorizer caller, Snapshot snapshot) {
+    private List<Health> select(
+        InstanceSet all, ListOptions<Health> selection, Authorizer caller, Snapshot snapshot) {
       List<Health> tagged = CatalogReads.tagged(snapshot, all.instances(), Health::service, tags);
-      List<Health> selected = options.of(snapshot, tagged, Health::node);
+      List<Health> selected = selection.of(snapshot, tagged, Health::node);
       return addresses.health(admitted(all.with(selected), caller));
     }
 
@@ -165,12 +174,9 @@ public final class HealthReads {
           : instances.stream().filter(one -> health.admits(one, below)).toList();
     }
 
-    /// Without it, a missing permission would look to a proxy like a service without instances.
     @Override
     public Permission permission(Context context) {
-      return target == Target.DIRECT
-          ? Permission.NONE
-          : Permission.of(Resource.SERVICE, Access.READ, service);
+      return target.permission(service);
     }
 
     @Override

@@ -38,6 +38,11 @@ public record ListOptions<T>(Map<String, String> nodeMeta, Filter<T> filter, Str
     return new ListOptions<>(nodeMeta, Filter.parse("", selectors), near);
   }
 
+  /// The same options for a list that is sorted already.
+  ListOptions<T> unsorted() {
+    return near.isEmpty() ? this : new ListOptions<>(nodeMeta, filter, "");
+  }
+
   /// Filters and sorts a list.
   List<T> of(Snapshot snapshot, List<T> values, Function<T, @Nullable Node> nodeOf) {
     List<T> selected = values;

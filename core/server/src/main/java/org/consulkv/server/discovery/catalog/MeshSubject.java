@@ -9,7 +9,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -18,7 +18,7 @@ import org.consulkv.state.radix.WatchSet;
 
 /// The instances through which the service mesh reaches a service. They belong to several services,
 /// so that [#head] has to visit them.
-public record MeshSubject(String name) implements Subject<Health> {
+public record MeshSubject(String name) implements RowSubject<Health> {
   /// Without it, a missing permission would look to a proxy like a service without instances.
   @Override
   public Permission permission(Context context) {

@@ -10,7 +10,7 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.settings.HealthThresholds;
-import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.RowHasher;
@@ -24,7 +24,7 @@ import org.consulkv.state.radix.WatchSet;
 /// The instances of a service, each with its node and checks.
 ///
 /// @param name in any spelling; it is folded
-public record ServiceSubject(String name) implements Subject<Health> {
+public record ServiceSubject(String name) implements RowSubject<Health>, InstanceSubject.OfRows {
   public ServiceSubject {
     name = FoldedName.fold(name);
   }

@@ -121,6 +121,11 @@ public final class PreparedQueries {
     return query;
   }
 
+  /// The known datacenters, nearest first.
+  CompletableFuture<List<String>> datacenters() {
+    return others.nearestFirst().get();
+  }
+
   /// Sets the client for other datacenters, which are used if this one has no instances.
   public void reach(RemoteDatacenters reachable) {
     others = reachable;

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.catalog.InstanceSet;
+import org.consulkv.server.discovery.catalog.InstanceSubject;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
@@ -18,9 +19,12 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.ResultSubject;
+import org.consulkv.server.engine.view.View;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Ownership;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryCommand;
@@ -150,7 +154,25 @@ public final class QueryOperations {
   /// filtered with the query's token, or else with the caller's. It is empty if the query does not
   /// exist.
   public record Execute(String nameOrId, ExecuteOptions options)
-      implements Action<Optional<QueryResult>> {
+      implements Action<Optional<QueryResult>>,
+          ResultSubject.Whole<Optional<QueryResult>>,
+          InstanceSubject<Optional<QueryResult>> {
+    @Override
+    public boolean isEmpty(List<Optional<QueryResult>> rows) {
+      return rows.getFirst().isEmpty();
+    }
+
+    @Override
+    public List<Health> instances(View<Optional<QueryResult>> view) {
+      return toResult(view).map(QueryResult::nodes).orElse(List.of());
+    }
+
+    @Override
+    public View<Optional<QueryResult>> withInstances(
+        View<Optional<QueryResult>> view, List<Health> corrected) {
+      return toView(view.head(), toResult(view).map(result -> result.withHealthy(corrected)));
+    }
+
     @Override
     public boolean isQuery() {
       return true;

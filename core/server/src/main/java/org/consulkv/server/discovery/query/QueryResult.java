@@ -51,6 +51,15 @@ public record QueryResult(
     return new QueryResult(shown, nodes, datacenter, failovers, belowThreshold);
   }
 
+  /// The same result with those of these instances that meet the query's conditions on checks.
+  public QueryResult withHealthy(List<Health> instances) {
+    List<Health> healthy =
+        instances.stream()
+            .filter(one -> InstanceMatcher.isHealthy(query.service(), one, belowThreshold))
+            .toList();
+    return new QueryResult(query, healthy, datacenter, failovers, belowThreshold);
+  }
+
   /// Whether no other datacenter needs to be asked.
   boolean isHealthy() {
     return !nodes.isEmpty() && !belowThreshold;

@@ -52,6 +52,10 @@ public record QueryOptions(
         queryBytes);
   }
 
+  public QueryOptions withoutWaiting() {
+    return new QueryOptions(consistency, maxStale, minIndex, maxLeaderless, 0, 0, 0);
+  }
+
   public boolean blocks() {
     return waitNanos > 0;
   }

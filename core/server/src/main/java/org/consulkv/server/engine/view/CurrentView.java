@@ -2,7 +2,6 @@ package org.consulkv.server.engine.view;
 
 import java.util.Optional;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.ResultFilter;
@@ -10,7 +9,14 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 
 /// Reads the view of a subject. It is the source of all changes that subscribers get.
-public record CurrentView<E>(Subject<E> of) implements ViewRead<E, View<E>> {
+///
+/// @param awaitsRows whether a blocking query keeps waiting while the view is empty. The index of
+///   an empty view grows with unrelated writes
+public record CurrentView<E>(RowSubject<E> of, boolean awaitsRows) implements ViewRead<E, View<E>> {
+  public CurrentView(RowSubject<E> of) {
+    this(of, false);
+  }
+
   @Override
   public void validate() {
     of.validate();
@@ -23,12 +29,14 @@ public record CurrentView<E>(Subject<E> of) implements ViewRead<E, View<E>> {
 
   @Override
   public Indexed<View<E>> evaluate(ReadContext context) {
-    Latest.Found latest = new Latest(of).evaluate(context).value();
-    View<E> view = context.capability(ViewHistory.class).view(of, latest, context);
+
+    View<E> view = context.capability(ViewHistory.class).view(of, context);
     if (view.head().hidesRows()) {
       context.reportHidden();
     }
-    return new Indexed<>(view.index(), view);
+    boolean waits = awaitsRows && view.rows().isEmpty();
+    return new Indexed<>(
+        waits ? Math.min(view.index(), view.head().restoreIndex()) : view.index(), view);
   }
 
   @Override
@@ -44,39 +52,5 @@ public record CurrentView<E>(Subject<E> of) implements ViewRead<E, View<E>> {
   @Override
   public View<E> select(View<E> view, Snapshot meter) {
     return view;
-  }
-
-  /// Reads the position that the view has now, without visiting its rows.
-  public record Latest(Subject<?> of) implements Read<Latest.Found> {
-    /// @param hasRows whether the subject has any, readable or not
-    public record Found(Position position, boolean hasRows) {}
-
-    @Override
-    public void validate() {
-      of.validate();
-    }
-
-    @Override
-    public Permission permission(Context context) {
-      return of.permission(context);
-    }
-
-    @Override
-    public Indexed<Found> evaluate(ReadContext context) {
-      Indexed<Boolean> head = of.head(context.snapshot(), context.watches());
-      long permissions = context.isRestricted() ? context.authorizer().rulesDigest() : 0;
-      var position =
-          new Position(
-              context.timeline().id(),
-              permissions,
-              head.index(),
-              of.thresholdPercent(context.thresholds()));
-      return head.map(hasRows -> new Found(position, hasRows));
-    }
-
-    @Override
-    public ResultFilter<Found> filter() {
-      return ResultFilter.whileReading(of::mayReadAll);
-    }
   }
 }

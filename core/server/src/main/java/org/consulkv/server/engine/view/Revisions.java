@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.RowHasher;
 import org.jspecify.annotations.Nullable;
 
 /// The ids and revisions of the rows of a view, and the ids that its latest predecessors differ in.
@@ -21,29 +24,37 @@ final class Revisions {
   private static final int MIN_STEP_IDS = 256;
 
   /// The memory of an id without its bytes, and of a revision.
-  private static final int ID_BYTES = 48;
+  private static final int ID_BYTES = 52;
 
   private final Position position;
   private final Bytes[] ids;
   private final long[] revisions;
 
+  /// Those of the contents of the rows; empty unless a server has read them from its state.
+  private final int[] hashes;
+
+  private final long digest;
+
   /// The latest first.
   private final List<Step> steps;
 
   /// @param from the index of the view before the step
+  /// @param digest of that view
   /// @param touched the ids that the step has changed or removed, each with whether it existed
   ///   before
-  private record Step(long from, Map<Bytes, Boolean> touched) {}
+  private record Step(long from, long digest, Map<Bytes, Boolean> touched) {}
 
   /// @param earlier null if there is no predecessor
   <E> Revisions(Subject<E> subject, Position position, List<E> rows, @Nullable Revisions earlier) {
-    this(subject, subject::id, position, rows, earlier);
+    this(subject, subject::id, null, position, rows, earlier);
   }
 
   /// @param id replaces that of the subject
+  /// @param hash null for no digest. Only new and changed rows are hashed
   <E> Revisions(
       Subject<E> subject,
       Function<E, Bytes> id,
+      @Nullable ToIntFunction<E> hash,
       Position position,
       List<E> rows,
       @Nullable Revisions earlier) {
@@ -54,13 +65,25 @@ final class Revisions {
       ids[i] = id.apply(rows.get(i));
       revisions[i] = subject.revision(rows.get(i));
     }
-    steps =
-        earlier != null && position.continues(earlier.position) ? stepsAfter(earlier) : List.of();
+    Revisions previous = earlier != null && position.continues(earlier.position) ? earlier : null;
+    steps = previous == null ? List.of() : stepsAfter(previous);
+    hashes = new int[hash == null ? 0 : ids.length];
+    long sum = 0;
+    for (int i = 0, old = 0; hash != null && i < ids.length; i++) {
+      boolean isSame = previous != null && !steps.getFirst().touched.containsKey(ids[i]);
+      while (isSame && !Objects.requireNonNull(previous).ids[old].equals(ids[i])) {
+        old++;
+      }
+      hashes[i] =
+          isSame ? Objects.requireNonNull(previous).hashes[old] : hash.applyAsInt(rows.get(i));
+      sum = RowHasher.mix(sum, hashes[i]) | 1;
+    }
+    digest = sum;
   }
 
   private List<Step> stepsAfter(Revisions earlier) {
     List<Step> kept = new ArrayList<>();
-    kept.add(new Step(earlier.position.index(), differences(earlier)));
+    kept.add(new Step(earlier.position.index(), earlier.digest, differences(earlier)));
     int left = Math.max(MIN_STEP_IDS, ids.length) - kept.getFirst().touched.size();
     for (Step step : earlier.steps) {
       left -= step.touched.size();
@@ -93,6 +116,15 @@ final class Revisions {
 
   Position position() {
     return position;
+  }
+
+  long digest() {
+    return digest;
+  }
+
+  /// Whether one of the latest predecessors had this index and this digest.
+  boolean hadDigest(long index, long earlier) {
+    return steps.stream().anyMatch(step -> step.from == index && step.digest == earlier);
   }
 
   /// The number of the row with this id; negative if there is none.

@@ -1,55 +1,34 @@
 package org.consulkv.server.engine.view;
 
 import java.util.List;
+import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.ReadContext;
-import org.consulkv.server.engine.permission.Authorizer;
-import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.server.engine.settings.HealthThresholds;
-import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.WatchSet;
+import org.consulkv.state.kv.Key;
 
-/// A part of the state that can be followed row by row. Implement it as a record.
+/// What a [View] is about: a set of rows whose changes travel ([RowSubject]), or the result of an
+/// operation, which travels whole ([ResultSubject]). Implement it as a record. It is a key of an
+/// agent's cache and is saved in its file, so it must contain no secret.
 ///
 /// @param <E> the rows
-public interface Subject<E> {
-  /// Checks what [Operation#validate] would.
-  default void validate() {}
-
-  /// The permission without which a caller gets no view at all.
-  Permission permission(Context context);
-
-  /// Returns the index that blocking queries on these rows report, and whether there are any. It
-  /// visits no rows. Equal indexes in one timeline mean equal rows.
-  Indexed<Boolean> head(Snapshot snapshot, WatchSet watches);
-
-  /// All rows, in the order of their ids.
-  List<E> rows(Snapshot snapshot);
-
-  Bytes id(E row);
+public sealed interface Subject<E> permits RowSubject, ResultSubject {
+  /// Identifies a row within its view.
+  default Bytes id(E row) {
+    return Bytes.EMPTY;
+  }
 
   /// A number that differs between two versions of a row.
-  long revision(E row);
-
-  /// Whether the caller may read all rows, whichever exist.
-  boolean mayReadAll(Authorizer caller);
-
-  boolean mayRead(Authorizer caller, E row);
-
-  /// The health threshold that [#isBelowThreshold] applies; 0 for none.
-  default int thresholdPercent(HealthThresholds thresholds) {
+  default long revision(E row) {
     return 0;
   }
 
-  /// Whether too few rows pass their checks. False for a caller that may not know.
-  ///
-  /// @param all the [#rows]
-  default boolean isBelowThreshold(ReadContext context, List<E> all) {
-    return false;
+  /// Whether the view only says that nothing was found. Any caller can ask for names that do not
+  /// exist, so such views displace no others.
+  default boolean isEmpty(List<E> rows) {
+    return rows.isEmpty();
   }
 
-  /// The subject as `kind:name`, for the audit log.
-  String resource();
+  /// The key or the prefix, if the view contains keys of the key-value store.
+  default Optional<Key> keys() {
+    return Optional.empty();
+  }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 
 /// The rows of a subject that a caller may read, at one index. Servers read it from their state
-/// with [CurrentView]; client agents build it from changes.
+/// with [CurrentView]; other agents build it from changes, or from the result of an operation.
 ///
 /// Threading: thread-safe; immutable apart from the results of [#shared].
 public final class View<E> {
@@ -35,8 +35,17 @@ public final class View<E> {
   /// @param restoreIndex see [StateView#restoreIndex]
   /// @param hidesRows whether the subject has rows that the caller may not read
   /// @param belowThreshold the verdict of the health threshold on all rows, readable or not
+  /// @param digest a hash of the content of the rows, which a server computes; 0 if there are none
   public record Head(
-      Position position, long restoreIndex, boolean hidesRows, boolean belowThreshold) {}
+      Position position,
+      long restoreIndex,
+      boolean hidesRows,
+      boolean belowThreshold,
+      long digest) {
+    public Head(Position position, long restoreIndex, boolean hidesRows, boolean belowThreshold) {
+      this(position, restoreIndex, hidesRows, belowThreshold, 0);
+    }
+  }
 
   View(Subject<E> subject, Head head, List<E> rows, Revisions revisions) {
     this.subject = subject;
@@ -120,6 +129,16 @@ public final class View<E> {
   /// is this one or that of a recent predecessor: the subscriber then needs all rows.
   public Optional<Changes<E>> changesSince(Position base) {
     return revisions.changesSince(base, rows);
+  }
+
+  /// As [#changesSince(Position)], if the rows at that position had this digest.
+  public Optional<Changes<E>> changesSince(Position base, long digest) {
+    return revisions.hadDigest(base.index(), digest) ? changesSince(base) : Optional.empty();
+  }
+
+  /// Whether the view only says that nothing was found.
+  public boolean isEmpty() {
+    return subject.isEmpty(rows);
   }
 
   /// Whether a row of [#changesSince(Position)] has replaced one, and is not new.

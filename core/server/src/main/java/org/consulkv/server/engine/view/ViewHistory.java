@@ -5,11 +5,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.state.HeapSize;
+import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +27,13 @@ public final class ViewHistory {
 
   /// @param generation see [Store#generation]
   private record Key(Subject<?> subject, long timeline, long permissions, long generation) {
+    static Key of(Subject<?> subject, Position position, ReadContext context) {
+      return new Key(
+          subject, position.timeline(), position.permissions(), context.store().generation());
+    }
+
     long bytes() {
-      return ENTRY_BYTES + 2L * subject.resource().length();
+      return ENTRY_BYTES + HeapSize.of(subject);
     }
   }
 
@@ -33,16 +41,26 @@ public final class ViewHistory {
     entries = new BoundedCache<>(limitBytes);
   }
 
+  /// Returns the digest of the view in the context's snapshot, usually without visiting its rows.
+  long digest(RowSubject<?> subject, ReadContext context) {
+    Position position = subject.position(context).value();
+    Entry<?> entry = entries.get(Key.of(subject, position, context));
+    Revisions known = entry == null ? null : entry.revisions;
+    return known != null && known.position().equals(position)
+        ? known.digest()
+        : view(subject, context).head().digest();
+  }
+
   /// Returns the view in the context's snapshot, or a later one.
   ///
   /// @throws ApiException if it has more than [View#MAX_ROWS]
-  <E> View<E> view(Subject<E> subject, CurrentView.Latest.Found latest, ReadContext context) {
-    Position position = latest.position();
-    var key =
-        new Key(subject, position.timeline(), position.permissions(), context.store().generation());
+  <E> View<E> view(RowSubject<E> subject, ReadContext context) {
+    Indexed<Position> latest = subject.position(context);
+    Position position = latest.value();
+    Key key = Key.of(subject, position, context);
     Snapshot snapshot = context.snapshot();
     // Anybody can ask for names that do not exist, so they must not displace the histories.
-    if (!latest.hasRows() && entries.peek(key) == null) {
+    if (latest.index() == 0 && entries.peek(key) == null) {
       return View.of(
           subject, new View.Head(position, snapshot.restoreIndex(), false, false), List.of());
     }
@@ -69,7 +87,7 @@ public final class ViewHistory {
             rows.size() < all.size(),
             subject.isBelowThreshold(context, all));
 
-    View<E> view = entry.advance(subject, subject::id, head, rows, snapshot.index());
+    View<E> view = entry.advance(subject, subject::id, subject::hash, head, rows, snapshot.index());
     entries.put(key, entry, key.bytes() + view.overheadBytes());
 
     return view;
@@ -84,6 +102,9 @@ public final class ViewHistory {
       View<E> whole, long rules, Function<E, Bytes> id, Supplier<List<E>> rows) {
     var position = new Position(whole.position().timeline(), rules, whole.index());
     var key = new Key(whole.subject(), position.timeline(), rules, 0);
+    if (entry(key).isReplacedBy(whole.head())) {
+      entries.remove(key);
+    }
     Entry<E> entry = entry(key);
     View<E> view = entry.atLeast(position, whole.index());
     if (view == null) {
@@ -91,11 +112,13 @@ public final class ViewHistory {
           entry.advance(
               whole.subject(),
               id,
+              null,
               new View.Head(
                   position,
                   whole.head().restoreIndex(),
                   whole.head().hidesRows(),
-                  whole.head().belowThreshold()),
+                  whole.head().belowThreshold(),
+                  whole.head().digest()),
               rows.get(),
               whole.index());
       entries.put(key, entry, key.bytes() + view.overheadBytes());
@@ -109,7 +132,7 @@ public final class ViewHistory {
   }
 
   private static final class Entry<E> {
-    private @Nullable Revisions revisions;
+    private volatile @Nullable Revisions revisions;
     private long stateIndex;
 
     /// No budget counts the rows, which the state may have replaced, or their encodings.
@@ -124,17 +147,39 @@ public final class ViewHistory {
           : null;
     }
 
+    /// Whether a selection is from other rows at the same index, as before the repair of a server.
+    synchronized boolean isReplacedBy(View.Head whole) {
+      View<E> view = latest.get();
+      return view != null
+          && view.index() == whole.position().index()
+          && view.head().digest() != whole.digest();
+    }
+
+    /// @param hash null to keep the digest of the head
     synchronized View<E> advance(
-        Subject<E> subject, Function<E, Bytes> id, View.Head head, List<E> rows, long index) {
+        Subject<E> subject,
+        Function<E, Bytes> id,
+        @Nullable ToIntFunction<E> hash,
+        View.Head head,
+        List<E> rows,
+        long index) {
       View<E> known = atLeast(head.position(), index);
       if (known != null) {
         return known;
       }
       if (revisions == null || !revisions.position().equals(head.position())) {
-        revisions = new Revisions(subject, id, head.position(), rows, revisions);
+        revisions = new Revisions(subject, id, hash, head.position(), rows, revisions);
       }
       stateIndex = index;
-      View<E> view = new View<>(subject, head, rows, revisions);
+      long digest = hash == null ? head.digest() : revisions.digest();
+      var whole =
+          new View.Head(
+              head.position(),
+              head.restoreIndex(),
+              head.hidesRows(),
+              head.belowThreshold(),
+              digest);
+      View<E> view = new View<>(subject, whole, rows, revisions);
       latest = new SoftReference<>(view);
       return view;
     }

@@ -1,6 +1,7 @@
 package org.consulkv.server.keyvalue.kv;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.operation.Context;
@@ -8,7 +9,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
-import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.Key;
@@ -18,7 +19,7 @@ import org.consulkv.state.kv.KvTable;
 import org.consulkv.state.radix.WatchSet;
 
 /// The entry of one key, or all entries with a prefix.
-public record KeySubject(Key key, boolean isPrefix) implements Subject<KvEntry> {
+public record KeySubject(Key key, boolean isPrefix) implements RowSubject<KvEntry> {
   @Override
   public void validate() {
     if (!isPrefix) {
@@ -55,6 +56,16 @@ public record KeySubject(Key key, boolean isPrefix) implements Subject<KvEntry> 
   @Override
   public long revision(KvEntry entry) {
     return entry.modifyIndex();
+  }
+
+  @Override
+  public int hash(KvEntry entry) {
+    return Objects.hash(entry, entry.value(), entry.flags(), entry.lockIndex(), entry.holder());
+  }
+
+  @Override
+  public Optional<Key> keys() {
+    return Optional.of(key);
   }
 
   @Override

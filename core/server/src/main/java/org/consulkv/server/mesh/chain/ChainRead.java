@@ -1,12 +1,12 @@
 package org.consulkv.server.mesh.chain;
 
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.ResultSubject.CachedRead;
 import org.consulkv.server.mesh.ca.CaOperations;
 import org.consulkv.server.mesh.chain.ChainCompiler.Compiled;
 import org.consulkv.state.Indexed;
@@ -15,7 +15,7 @@ import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.radix.WatchSet;
 
 /// Compiles the discovery chain of a service. The certificate authority must exist.
-public record ChainRead(ChainCompiler.Request request) implements Read<Compiled> {
+public record ChainRead(ChainCompiler.Request request) implements CachedRead<Compiled> {
   private static final ResultFilter<Compiled> READABLE =
       ResultFilter.of(
           (caller, compiled) -> {

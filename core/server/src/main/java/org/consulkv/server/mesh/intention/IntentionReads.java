@@ -13,6 +13,7 @@ import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.ResultSubject.CachedRead;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -115,7 +116,8 @@ public final class IntentionReads {
   ///
   /// @param services the name of the service for each key of the result
   public record Matching(boolean bySource, Map<String, String> services)
-      implements IntentionRead<Map<String, List<Intention>>> {
+      implements IntentionRead<Map<String, List<Intention>>>,
+          CachedRead<Map<String, List<Intention>>> {
     public static Permission permission(Map<String, String> services) {
       return Permission.all(
           services.values().stream().map(name -> Intention.toRead(name)).toList());

@@ -34,9 +34,8 @@ class ViewHistoryTest {
 
     @Override
     public Indexed<View<KvEntry>> evaluate(ReadContext context) {
-      return new CurrentView.Latest(of)
-          .evaluate(context)
-          .map(latest -> history.view(of, latest, context));
+      View<KvEntry> view = history.view(of, context);
+      return new Indexed<>(view.index(), view);
     }
   }
 

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.view;
-
-import org.jspecify.annotations.NullMarked;
