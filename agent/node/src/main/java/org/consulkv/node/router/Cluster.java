@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// | a write | any server | here on the leader, otherwise the leader |
 /// | a query | any server | here, or another server while this one is degraded |
 ///
+/// A [RemoteOperation] declares the exceptions. [FencedWriter] orders the writes of an agent.
+///
 /// A server routes the operations that it receives in the same way, except that it refuses a query
 /// while it is degraded: the calling agent then tries the next server.
 ///
@@ -206,7 +208,10 @@ public final class Cluster {
     boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote(options);
     var call =
         new Call<>(
-            declared, operation, options, new Origin(RpcPeer.SELF, false, isServer, fence, result));
+            declared,
+            operation,
+            isRemote(options) ? options : options.in(""),
+            new Origin(RpcPeer.SELF, false, isServer, fence, result));
     if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
       return toServer(call);
     }

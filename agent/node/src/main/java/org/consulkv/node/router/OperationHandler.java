@@ -224,6 +224,8 @@ final class OperationHandler {
           .capability(LeaderFences.class)
           .admit(fence.node(), fence.value(), () -> new Execution<>(call).start(trail));
     }
+    // Otherwise a burst of new tokens would use up the running calls of the agent's connection.
+    call.origin().beginWait(false);
     // Any failure lets the caller try another server, before it applies its down policy.
     return server
         .tokens()
