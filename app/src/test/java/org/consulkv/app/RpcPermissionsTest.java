@@ -34,6 +34,7 @@ import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.codec.MessageWriter;
 import org.consulkv.state.connect.ServiceCa;
+import org.consulkv.testkit.calls.Message;
 import org.consulkv.testkit.calls.OperationExample;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -77,9 +78,6 @@ class RpcPermissionsTest {
           "consul.snapshot",
           "maintenance.server-redeem");
 
-  private static final Set<String> FOR_ANY_TOKEN =
-      Set.of("connect.roots", "connect.create", "cluster.describe", "catalog.held");
-
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
   private static final String REFUSED = "refused: ";
@@ -92,7 +90,7 @@ class RpcPermissionsTest {
 
   private Bytes publicKey = Bytes.EMPTY;
 
-  /// @param rules sufficient for the call
+  /// @param rules sufficient for the call; empty if it needs no permission
   /// @param request encodes the call with a secret
   /// @param succeeded whether a response shows that the call was executed
   private record Call(String rules, Function<String, Bytes> request, Predicate<String> succeeded) {
@@ -128,6 +126,7 @@ class RpcPermissionsTest {
     String both = READ_NODE + READ_SERVICE;
     return switch (method) {
       case "api", "api.stream" -> new Call(READ_KEY, RpcPermissionsTest::http, "protected");
+      case "cluster.describe" -> new Call("", _ -> Bytes.EMPTY, "");
       case "load.callers" ->
           new Call(
               "operator = \"read\"",
@@ -142,11 +141,6 @@ class RpcPermissionsTest {
               String::isEmpty);
       case "dns" -> new Call(both, RpcPermissionsTest::question, ADDRESS);
       case "dns.watch" -> new Call(both, secret -> message(1, question(secret)), ADDRESS);
-      case "view.changes" ->
-          new Call(
-              both,
-              secret -> message(1, message(1, 1, 2, "web"), 2, secret, 8, 1 << 20),
-              "10.0.0.9");
       case "auto-encrypt.sign" ->
           new Call(
               "node \"n\" { policy = \"write\" }",
@@ -184,8 +178,20 @@ class RpcPermissionsTest {
     assertThat(methods).containsAll(BETWEEN_SERVERS);
     return methods.stream()
         .filter(method -> !BETWEEN_SERVERS.contains(method))
-        .filter(method -> !FOR_ANY_TOKEN.contains(method))
+        .filter(method -> !call(method).rules().isEmpty())
         .map(method -> dynamicTest(method, () -> check(method, call(method))));
+  }
+
+  @Test
+  void theViewOfAServiceChecksTheToken() {
+    Message view = Message.of(1, 1, 2, "web", 5, 1 << 20);
+
+    check(
+        "view.changes",
+        new Call(
+            READ_NODE + READ_SERVICE,
+            secret -> Bytes.owning(OperationExample.call(secret, view).encode()),
+            "10.0.0.9"));
   }
 
   @Test

@@ -366,7 +366,7 @@ final class OperationHandler {
                 if (failure == null) {
                   complete(envelope, before, new Indexed<>(0, new Filtered<>(value, false)));
                 } else {
-                  result.completeExceptionally(failure);
+                  fail(envelope, failure);
                 }
               });
         }

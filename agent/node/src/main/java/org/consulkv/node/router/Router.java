@@ -119,8 +119,8 @@ public final class Router implements AutoCloseable {
     return writes.get();
   }
 
-  /// Counts a write. Calls that are not repeatable count by themselves.
-  public void countWrite() {
+  /// Counts a call that is not repeatable.
+  void countWrite() {
     writes.incrementAndGet();
   }
 

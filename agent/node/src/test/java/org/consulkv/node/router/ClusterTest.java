@@ -259,10 +259,11 @@ class ClusterTest {
 
     assertThat(kindOf(denied)).isEqualTo(ErrorKind.FORBIDDEN);
     assertThat(kindOf(invalid)).isEqualTo(ErrorKind.BAD_REQUEST);
-    assertThat(denied.exceptionNow())
-        .matches(RpcErrors::isReported)
-        .isNotInstanceOf(UnknownTokenException.class);
-    assertThat(observed).isEmpty();
+    assertThat(invalid.exceptionNow()).matches(RpcErrors::isReported);
+    assertThat(observed)
+        .as("the denial shows the present permissions")
+        .singleElement()
+        .matches(it -> !it.isRevoked() && it.provenance().permissions() != 0);
   }
 
   @Test

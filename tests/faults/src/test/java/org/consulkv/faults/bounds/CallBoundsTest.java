@@ -143,9 +143,6 @@ class CallBoundsTest {
               secret -> Message.of(1, "load-1", 2, "ticket", 4, "error", 7, secret));
       case "dns" -> Example.of(READ, CallBoundsTest::question);
       case "dns.watch" -> Example.of(READ, secret -> Message.of(1, question(secret)));
-      case "view.changes" ->
-          Example.of(
-              READ, secret -> Message.of(1, Message.of(1, 1, 2, "web"), 2, secret, 8, 16 * MIB));
       case "auto-encrypt.sign" ->
           Example.of(
               "node \"n\" {policy=\"write\"}",

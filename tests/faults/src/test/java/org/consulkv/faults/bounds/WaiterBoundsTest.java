@@ -290,9 +290,6 @@ class WaiterBoundsTest {
   /// returns data of the state.
   private Optional<IntFunction<Message>> waitingCall(String method, long index) {
     return switch (method) {
-      case "view.changes" ->
-          Optional.of(i ->
-              Message.of(1, Message.of(1, 3, 2, prefix(i)), 2, token, 7, 600_000, 8, 16 << 20));
       case "api", "api.stream" ->
           Optional.of(i -> {
             String target =

@@ -56,6 +56,10 @@ public record OperationExample(
           case "catalog.coordinate" ->
               action(ownNode, "", 1, Message.of(1, node, 3, origin()), 2, 1);
           case "catalog.held" -> action("", "", 1, "web");
+          case "catalog.datacenters" -> action("", "");
+          case "catalog.instances" -> read(READ, ADDRESS, 1, "web", 3, node);
+          case "catalog.services" -> read(READ, "web");
+          case "catalog.selected-services" -> read(READ, "web", 2, "ServiceName == web");
           case "config.changes" -> read(READ, "");
           case "connect.roots" -> read("", "");
           case "connect.create" -> action("", "");
@@ -63,6 +67,9 @@ public record OperationExample(
               action("service \"mine\" {policy=\"write\"}", "CERTIFICATE", 1, "mine", 2, key);
           case "connect.sign-intermediate" ->
               action("operator = \"write\"", "CERTIFICATE", 1, "ec", 2, key);
+          case "discovery-chain.read" ->
+              read(READ, "web", 1, Message.of(1, "web", 2, "dc1", 3, "dc1", 4, Message.of()));
+          case "intentions.match" -> read(READ, "web", 2, Message.of(1, "web", 2, "web"));
           case "key-checks.assigned" -> read(ownNode, "", 1, node, 2, it.prefix().length());
           case "key-checks.report" ->
               action(ownNode, "", 1, node, 2, Message.of(1, "id", 2, "passing", 3, "output"));
@@ -76,6 +83,8 @@ public record OperationExample(
                   ADDRESS,
                   1,
                   Message.of(1, Message.of(1, Message.of()), 5, Message.of(1, "web")));
+          case "view.changes" ->
+              read(READ_KEYS, "protected", 1, 3, 2, it.prefix(), 3, Message.of(), 5, 16 << 20);
           default -> null;
         });
   }
