@@ -128,7 +128,7 @@ class LastKnownAnswersTest {
     assertThat(dig(client, "n2.node.consul")).contains("SERVFAIL");
     assertThat(client.get("/v1/kv/config/port?stale&raw")).isEqualTo("200 listed");
     for (String path :
-        List.of("/v1/catalog/nodes?stale", INSTANCE_READS.get(0), INSTANCE_READS.get(1))) {
+        List.of("/v1/catalog/service/web?stale", INSTANCE_READS.get(0), INSTANCE_READS.get(1))) {
       HttpResponse<String> last = get(client, path);
       assertThat(last.body()).contains("10.0.0.1");
       assertThat(last.headers().allValues("Age")).hasSize(1);
@@ -137,10 +137,11 @@ class LastKnownAnswersTest {
     }
     for (String path :
         List.of(
-            "/v1/catalog/nodes",
-            "/v1/catalog/nodes?consistent",
-            "/v1/catalog/nodes?max_stale=1ms",
-            "/v1/catalog/nodes?stale&token=other",
+            "/v1/catalog/service/web",
+            "/v1/catalog/service/web?consistent",
+            "/v1/catalog/service/web?max_stale=1ms",
+            "/v1/catalog/service/web?stale&token=other",
+            "/v1/catalog/nodes?stale",
             "/v1/kv/config/port?raw",
             "/v1/query?stale")) {
       assertThat(client.get(path)).as(path).startsWith("500");

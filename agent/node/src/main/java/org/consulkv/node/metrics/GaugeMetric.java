@@ -21,12 +21,12 @@ public enum GaugeMetric implements Metric {
       "autopilot.replicas_differing",
       "servers",
       "Servers whose checksum of the data differs from this one's. Not in Consul."),
-  CACHE_ENTRIES_COUNT(
-      "cache.entries_count", "responses", "Responses in the agent's cache, and its views."),
+  CACHE_ENTRIES_COUNT("cache.entries_count", "responses", "Views in the agent's cache."),
   LAST_KNOWN_ENTRIES(
       "last_known.entries",
       "answers",
-      "Answers without a view that this client agent keeps for an outage. Not in Consul."),
+      "Views that this agent does not follow now, and keeps for later reads or an outage. Not in"
+          + " Consul."),
   CALLERS_BUSY(
       "callers.busy",
       "requests",
@@ -238,10 +238,7 @@ public enum GaugeMetric implements Metric {
       "version",
       "pre_release"),
   VIEWS_BYTES("views.bytes", "bytes", "Memory of the views of a client agent. Not in Consul."),
-  VIEWS_COUNT(
-      "views.count",
-      "views",
-      "Services, prefixes and keys of which a client agent has a view. Not in Consul.");
+  VIEWS_COUNT("views.count", "views", "Reads of which this agent has a view. Not in Consul.");
 
   private final Definition definition;
 
