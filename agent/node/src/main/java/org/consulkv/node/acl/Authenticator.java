@@ -18,7 +18,7 @@ public final class Authenticator implements TokenSource {
   private final boolean enabled;
   private final TokenSource source;
   private final AgentTokens tokens;
-  private final AclConfig config;
+
   private final ResolvedToken recovery;
 
   /// @param node the agent's
@@ -27,7 +27,7 @@ public final class Authenticator implements TokenSource {
     this.enabled = enabled;
     this.source = source;
     this.tokens = tokens;
-    this.config = config;
+
     recovery = ResolvedToken.forRecovery(node);
   }
 

@@ -2,7 +2,7 @@ package org.consulkv.node.cache;
 
 import java.time.Duration;
 
-/// What a reader needs from a view. [CachePolicy] decides from it.
+/// The requirements of a reader for a view. [CachePolicy] decides from it.
 ///
 /// @param maxStale for a stale reader: beyond this age, it needs the leader's confirmation
 /// @param maxAge for a `CACHED` reader: beyond this age, a result that cannot be followed is

@@ -121,7 +121,7 @@ final class Invalidation {
     return isKnown;
   }
 
-  /// What is known of a datacenter's state; [Provenance#NONE] before its first reply.
+  /// The latest facts about a datacenter's state; [Provenance#NONE] before its first reply.
   Provenance state(String datacenter) {
     return states.getOrDefault(datacenter, Provenance.NONE);
   }

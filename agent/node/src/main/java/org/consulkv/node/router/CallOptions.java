@@ -3,7 +3,7 @@ package org.consulkv.node.router;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.view.Provenance;
 
-/// Who runs a remote operation, where, and how recent the state must be.
+/// The token and the datacenter of a remote operation, and how recent the state must be.
 ///
 /// @param token the secret; empty for none
 /// @param datacenter empty for this one

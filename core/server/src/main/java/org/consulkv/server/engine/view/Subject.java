@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.kv.Key;
 
-/// What a [View] is about: a set of rows whose changes travel ([RowSubject]), or the result of an
+/// The content of a [View]: a set of rows whose changes travel ([RowSubject]), or the result of an
 /// operation, which travels whole ([ResultSubject]). Implement it as a record. It is a key of an
 /// agent's cache and is saved in its file, so it must contain no secret.
 ///
