@@ -458,6 +458,7 @@ final class OperationHandler {
       /// A blocking query notices only those changes of the timeline and of permissions that happen
       /// while it waits. This covers the time since the caller's last answer.
       @Override
+      @SuppressWarnings("CollectionUndefinedEquality") // each call has its own future
       public void waiting(ParkedQuery wait) {
         if (!blocks) {
           return;

@@ -21,7 +21,7 @@ public record OperationExample(
   private static final String READ_KEYS = "key_prefix \"\" {policy=\"read\"}";
   private static final String ADDRESS = "10.0.0.9";
 
-  /// What the server of a test stores, and who calls it. It has the service `web`. In
+  /// The caller of a test, and the data of its server, which has the service `web`. In
   /// `RpcPermissionsTest`, its instance has the address 10.0.0.9, the prepared query `q` finds it,
   /// and its check and the keys contain the word `protected`.
   ///
