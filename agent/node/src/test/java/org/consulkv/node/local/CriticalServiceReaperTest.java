@@ -15,6 +15,7 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.discovery.removal.RemovalBrake;
 import org.consulkv.server.discovery.removal.RemovalOperations.HeldServices;
+import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.Caller;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +27,7 @@ class CriticalServiceReaperTest {
       "{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\",\"DeregisterCriticalServiceAfter\":\"1m\"}}";
 
   private final SimulatedAgent agent = new SimulatedAgent().started();
+  private final Removals removals = agent.server.capability(Removals.class);
 
   @BeforeEach
   void register() {
@@ -119,9 +121,9 @@ class CriticalServiceReaperTest {
   @Test
   void keepsAServiceForTheLongestHoldAlthoughAnotherCallerHasAskedBefore() {
     agent.service(WEB.replace("1m", "2h"));
-    agent.removals.configure(new BrakeSettings(50, 3, Duration.ofHours(1)));
-    agent
-        .removals
+    removals.stop(); // so that the counts below stay
+    removals.configure(new BrakeSettings(50, 3, Duration.ofHours(1)));
+    removals
         .brake()
         .update(RemovalBrake.Kind.INSTANCES, List.of(new RemovalBrake.Group("web", 9, 10)));
     agent.time.advance(Duration.ofMinutes(2));
@@ -141,15 +143,15 @@ class CriticalServiceReaperTest {
     for (int i = 0; i < 40; i++) { // more than one call can name
       agent.service(WEB.replace("web", "other" + i));
     }
-    agent.removals.configure(new BrakeSettings(50, 3, Duration.ofHours(1)));
-    agent
-        .removals
+    removals.stop(); // so that the counts below stay
+    removals.configure(new BrakeSettings(50, 3, Duration.ofHours(1)));
+    removals
         .brake()
         .update(RemovalBrake.Kind.INSTANCES, List.of(new RemovalBrake.Group("web", 9, 10)));
     agent.time.advance(Duration.ofMinutes(10));
     assertThat(agent.state.services()).map(LocalService::id).containsExactly("web");
 
-    agent.removals.configure(BrakeSettings.OFF);
+    removals.configure(BrakeSettings.OFF);
     agent.time.advance(ofSeconds(30));
     assertThat(agent.state.services()).isEmpty();
   }

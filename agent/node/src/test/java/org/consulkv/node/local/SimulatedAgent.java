@@ -26,7 +26,6 @@ import org.consulkv.node.sync.AntiEntropy;
 import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.node.sync.SyncIntervals;
 import org.consulkv.server.Server;
-import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.SyntaxFields;
@@ -51,9 +50,6 @@ public final class SimulatedAgent {
   public final Store store = new Store();
   public final DirectLog<Outcome> log = new DirectLog<>(store);
   public final Server server;
-
-  /// Never started, so that it has no grace period, and a test sets the counts of its brake.
-  final Removals removals = new Removals(store::snapshot, time, time, Runnable::run);
 
   public final Cluster cluster;
   public final NodeCatalog catalog;
