@@ -170,7 +170,7 @@ class AutoEncryptTest {
 
   @Test
   void permitsNothingElseWithoutATrustedCertificate() throws Exception {
-    for (String method : List.of("api", "dns", "catalog.view", "cluster.report")) {
+    for (String method : List.of("api", "dns.lookup", "catalog.view", "cluster.report")) {
       assertThat(call(method, Bytes.EMPTY)).isEqualTo(CallerRole.CERTIFICATE_REQUIRED);
       assertThat(call(method, Bytes.EMPTY, keys("forged/server")))
           .isEqualTo(CallerRole.CERTIFICATE_REQUIRED);

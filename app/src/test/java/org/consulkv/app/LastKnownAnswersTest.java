@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client agent whose only server stops.
@@ -185,6 +186,46 @@ class LastKnownAnswersTest {
         assertLocalInstance(restarted, true);
         restarted.put("/v1/agent/service/deregister/web", "");
         assertLocalInstance(restarted, false);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true"})
+  void appliesTheRuleOfAPreparedQueryToALocalInstance(boolean ofQuery, boolean ofAgent)
+      throws Exception {
+    try (TestAgent server = server("");
+        TestAgent client = client(server, "dns_config { only_passing = " + ofAgent + " }")) {
+      server.answer(
+          "POST",
+          "/v1/query",
+          """
+          {"Name":"near","Service":{"Service":"web","OnlyPassing":%s,"Near":"_ip"}}\
+          """
+              .formatted(ofQuery));
+      client.put(
+          "/v1/agent/service/register",
+          """
+          {"Name":"web","Address":"10.0.0.2","Port":2,"Check":{"TTL":"1h","Status":"passing"}}\
+          """);
+      Await.until(() -> dig(client, "near.query.consul").contains("10.0.0.2"));
+      server.stop();
+      client.put("/v1/agent/check/warn/service:web", "");
+
+      // Another client, and another transport.
+      String answer = dig(client, "near.query.consul +tcp +subnet=10.9.9.9");
+      assertThat(answer).contains(STALE, "10.0.0.1");
+      assertThat(answer.contains("10.0.0.2")).as(answer).isEqualTo(!ofQuery);
+    }
+  }
+
+  @Test
+  void aNameInAnUnknownDatacenterDoesNotExist() throws Exception {
+    try (TestAgent server = server("");
+        TestAgent client = client(server, "")) {
+      Await.until(() -> dig(client, "n1.node.consul").contains("ANSWER SECTION"));
+      for (String name : List.of("n1.node.dc9.consul", "web.service.dc9.consul")) {
+        assertThat(dig(client, name)).contains("NXDOMAIN", "SOA");
       }
     }
   }

@@ -46,8 +46,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Every method that a server offers to other agents, with every kind of token. The methods come
 /// from the running server, so none can be forgotten. Requests are encoded by hand, as an
@@ -81,9 +79,6 @@ class RpcPermissionsTest {
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
   private static final String REFUSED = "refused: ";
-
-  /// 10.0.0.9 in a DNS record.
-  private static final String ADDRESS = "\n\0\0\t";
 
   @SuppressWarnings("NullAway.Init") // by the method below
   private SecuredServer secured;
@@ -123,7 +118,6 @@ class RpcPermissionsTest {
   }
 
   private Call call(String method) {
-    String both = READ_NODE + READ_SERVICE;
     return switch (method) {
       case "api", "api.stream" -> new Call(READ_KEY, RpcPermissionsTest::http, "protected");
       case "cluster.describe" -> new Call("", _ -> Bytes.EMPTY, "");
@@ -139,8 +133,7 @@ class RpcPermissionsTest {
               "node \"n\" { policy = \"write\" }",
               secret -> message(1, "n", 2, "ticket", 7, secret),
               String::isEmpty);
-      case "dns" -> new Call(both, RpcPermissionsTest::question, ADDRESS);
-      case "dns.watch" -> new Call(both, secret -> message(1, question(secret)), ADDRESS);
+
       case "auto-encrypt.sign" ->
           new Call(
               "node \"n\" { policy = \"write\" }",
@@ -258,15 +251,13 @@ class RpcPermissionsTest {
             .matches(call.succeeded()));
   }
 
-  @ParameterizedTest
-  @CsvSource({"dns.watch, 81", "catalog.alias, 82"})
-  void aWaitingCallRevealsNothingAfterItsTokenWasDeleted(String method, int port) {
+  @Test
+  void aWaitingCallRevealsNothingAfterItsTokenWasDeleted() {
+    String method = "catalog.alias";
+    int port = 82;
     Token token = secured.token(READ_NODE + READ_SERVICE);
     long index = secured.server.reads().snapshot().index();
-    Bytes request =
-        method.equals("dns.watch")
-            ? message(1, question(token.secret()), 2, index)
-            : Bytes.owning(example(method, "").blocking(token.secret(), index).encode());
+    Bytes request = Bytes.owning(example(method, "").blocking(token.secret(), index).encode());
     CompletableFuture<Bytes> waiting =
         secured.agent.agent.rpc().handler(method).orElseThrow().answer(request);
     assertThat(waiting).isNotDone();
@@ -281,7 +272,7 @@ class RpcPermissionsTest {
                 .handle((reply, failure) -> failure == null ? reply.toUtf8() : failure.getMessage())
                 .join())
         .contains("ACL not found")
-        .doesNotContain("protected", ADDRESS);
+        .doesNotContain("protected");
   }
 
   /// Returns the response with one character for each byte, or the refusal.
@@ -322,21 +313,6 @@ class RpcPermissionsTest {
 
   private static Bytes http(String secret) {
     return message(1, "GET", 2, "/v1/kv/key?raw&token=" + secret);
-  }
-
-  private static Bytes question(String secret) {
-    String header = "\0\1\0\0\0\1\0\0\0\0\0\0";
-    return message(
-        1,
-        header + "\3web\7service\6consul\0\0\1\0\1",
-        3,
-        ADDRESS,
-        5,
-        secret,
-        7,
-        "consul.",
-        8,
-        message(5, 1, 10, 3));
   }
 
   private static Bytes listKeys(String secret) {

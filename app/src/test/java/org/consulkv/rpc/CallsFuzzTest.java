@@ -11,8 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.dns.forward.DnsCalls;
-import org.consulkv.dns.message.ResponsePartsCodec;
+import org.consulkv.dns.answer.DnsCalls;
 import org.consulkv.http.forward.ApiCalls;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.node.acl.AclCalls;
@@ -74,7 +73,6 @@ public class CallsFuzzTest extends FuzzTarget {
           CallsCodec.class,
           OperationsCodec.class,
           InstanceCodec.class,
-          ResponsePartsCodec.class,
           AclCodec.class,
           CatalogCodec.class,
           ConfigEntryCodec.class,

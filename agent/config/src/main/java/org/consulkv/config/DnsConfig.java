@@ -13,8 +13,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.config.address.IpAddresses;
 
-/// `dns_config` and the top-level keys that belong to it. Forwarded questions carry this record, so
-/// each component is also a field in `dns_calls.proto`.
+/// `dns_config` and the top-level keys that belong to it.
 ///
 /// @param altDomain a second domain that is answered like `domain`, with its final dot
 /// @param recursors DNS servers for names in other domains, in order of preference; such questions
@@ -60,10 +59,6 @@ public record DnsConfig(
   public record Soa(int refresh, int retry, int expire, int minTtl) {}
 
   private static final int PORT = 53;
-
-  /// A placeholder for the recursors of the agent that received the question; only their existence
-  /// matters.
-  private static final List<String> SOME_RECURSOR = List.of("recursor");
 
   public static final DnsConfig DEFAULT =
       of(ConfigValues.defaults(), new Host("", false, List::of), "");
@@ -189,27 +184,8 @@ public record DnsConfig(
     return value;
   }
 
-  /// Returns only the settings that decide an answer. They accompany a forwarded question, so that
-  /// a server answers as this agent would, and shares answers between agents.
-  public DnsConfig forwarded() {
-    return new DnsConfig(
-        altDomain,
-        recursors.isEmpty() ? List.of() : SOME_RECURSOR,
-        false,
-        Duration.ZERO,
-        allowStale,
-        maxStale,
-        nodeTtl,
-        serviceTtls,
-        onlyPassing,
-        udpAnswerLimit,
-        addressLimit,
-        truncationFlag,
-        compression,
-        nodeMetaTxt,
-        soa,
-        false,
-        Duration.ZERO,
-        translatesFor);
+  /// Whether stale answers are allowed, and `max_stale` does not restrict them.
+  public boolean allowsAnyAge() {
+    return allowStale && maxStale.compareTo(DEFAULT.maxStale) >= 0;
   }
 }

@@ -4,19 +4,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.consulkv.config.ListenAddress;
-import org.consulkv.dns.forward.ForwardedQuestionHandler;
-import org.consulkv.dns.forward.RemoteServers;
-import org.consulkv.dns.forward.ServiceResponses;
-import org.consulkv.dns.forward.ViewResponses;
+import org.consulkv.dns.answer.CatalogAnswers;
+import org.consulkv.dns.answer.RemoteLookup;
+import org.consulkv.dns.answer.SharedAnswers;
+import org.consulkv.dns.answer.TokenWarnings;
+import org.consulkv.dns.answer.ViewAnswers;
+import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.listener.DnsListener;
-import org.consulkv.dns.lookup.QueryExecutor;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.ports.Clock;
@@ -44,23 +42,7 @@ public final class DnsServer implements AutoCloseable {
   static DnsServer start(
       Agent agent, List<ListenAddress> addresses, Clock clock, RandomSource randomSource)
       throws IOException {
-    RemoteServers servers = new RemoteServers(agent.router(), agent::config, agent.tokens()::dns);
-    LongSupplier serial = () -> clock.now().getEpochSecond();
-    AnswerSource source =
-        agent
-            .server()
-            .<AnswerSource>map(server -> localSource(agent, server, serial, servers, clock))
-            .orElseGet(() ->
-                new AnswerSource.Remote(
-                    agent::config,
-                    servers,
-                    Optional.of(agent.views())
-                        .map(views ->
-                            new ViewResponses(
-                                views,
-                                agent.tokens()::dns,
-                                serial,
-                                WorkerThreads.of("dns-responses", 1)))));
+    AnswerSource source = source(agent, clock);
     DnsMetrics metrics =
         new DnsMetrics(
             agent.metrics(),
@@ -76,24 +58,24 @@ public final class DnsServer implements AutoCloseable {
         DnsListener.start(source, addresses, randomSource, clock, metrics, agent.eventLoops()));
   }
 
-  /// Answers from this server's state. A server also answers the questions that other agents
-  /// forward to it.
-  private static AnswerSource localSource(
-      Agent agent, Server server, LongSupplier serial, RemoteServers servers, Clock clock) {
-    BiFunction<String, String, QueryExecutor> queries =
-        (node, token) -> new PreparedQueryExecutor(server.gateway(), node, () -> token);
-    var responses = new ServiceResponses(clock::nanos, HeapShare.DNS_SERVICES::bytes);
-    new ForwardedQuestionHandler(server, queries, serial, servers, responses).addTo(agent.rpc());
-    Supplier<String> token = agent.tokens()::dns;
-    return new AnswerSource.Local(
-        agent::config,
-        server,
-        new PreparedQueryExecutor(server.gateway(), agent.config().node().name(), token),
-        token,
-        serial,
-        Optional.of(servers),
-        servers.warnings(),
-        responses);
+  /// A server also runs the lookups of other agents, even if its own port is disabled.
+  private static AnswerSource source(Agent agent, Clock clock) {
+    LongSupplier serial = () -> clock.now().getEpochSecond();
+    Server server = agent.server().orElse(null);
+    var shared = new SharedAnswers(clock::nanos, () -> DnsLimits.sharedBytes(server != null));
+    CatalogAnswers catalog = null;
+    if (server != null) {
+      CatalogAnswers.Queries queries =
+          (caller, node, token) -> new PreparedQueryExecutor(server.gateway(), caller, node, token);
+      catalog = new CatalogAnswers(server, shared, serial, queries);
+      server.provide(CatalogAnswers.class, catalog);
+    }
+    agent.declare(List.of(RemoteLookup.DECLARATION));
+    String node = agent.config().node().name();
+    Executor workers = WorkerThreads.of("dns-responses", 1);
+    var views = new ViewAnswers(agent.views(), agent.cluster(), node, shared, serial, workers);
+    return new AnswerSource(
+        agent::config, agent.tokens()::dns, catalog, views, new TokenWarnings(clock::nanos));
   }
 
   /// The addresses on which it listens.

@@ -1,12 +1,9 @@
 package org.consulkv.dns;
 
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
@@ -23,17 +20,14 @@ import org.consulkv.server.engine.log.QueryOptions;
 /// Executes the prepared queries of this server.
 ///
 /// @param node the node of the agent that received the question, to which `near` can refer
-/// @param token returns the secret of that agent's token for DNS, for queries without one of their
-///   own
-record PreparedQueryExecutor(Gateway gateway, String node, Supplier<String> token)
+/// @param token the secret of that agent's token for DNS, for queries without one of their own
+record PreparedQueryExecutor(Gateway gateway, CallerId caller, String node, String token)
     implements QueryExecutor {
 
   @Override
-  public Optional<Result> run(CatalogReader catalog, String nameOrId, InetAddress asker) {
+  public Optional<QueryResult> run(CatalogReader catalog, String nameOrId, InetAddress asker) {
     try {
-      return catalog
-          .read(new QueryOperations.ExecuteLocally(nameOrId, options(asker), token.get()))
-          .map(PreparedQueryExecutor::result);
+      return catalog.read(new QueryOperations.ExecuteLocally(nameOrId, options(asker), token));
     } catch (ApiException _) {
       // The id of a template, which cannot be executed without a name, or a token that is gone.
       return Optional.empty();
@@ -47,12 +41,10 @@ record PreparedQueryExecutor(Gateway gateway, String node, Supplier<String> toke
   @Override
   public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
     // The operation resolves the token itself, because a query may have its own.
-    Envelope anybody =
-        Envelope.of(token.get(), CallerId.ofAddress(AddressFormat.ip(asker)), Runnable::run)
-            .ignoringToken(true);
+    Envelope anybody = Envelope.of(token, caller, Runnable::run).ignoringToken(true);
     return gateway
         .execute(anybody, new QueryOperations.Execute(nameOrId, options(asker)), QueryOptions.STALE)
-        .<QueryExecutor>thenApply(found -> (_, _, _) -> found.map(PreparedQueryExecutor::result))
+        .<QueryExecutor>thenApply(found -> (_, _, _) -> found)
         .exceptionallyCompose(PreparedQueryExecutor::failed);
   }
 
@@ -62,17 +54,5 @@ record PreparedQueryExecutor(Gateway gateway, String node, Supplier<String> toke
             && (e.kind() == ErrorKind.FORBIDDEN || e.kind() == ErrorKind.REFUSED)
         ? CompletableFuture.completedFuture(NONE)
         : CompletableFuture.failedFuture(failure);
-  }
-
-  /// Instances of another datacenter keep the order in which that datacenter returned them.
-  /// Shuffled answers would be cached until the state of this datacenter changes.
-  private static Result result(QueryResult execution) {
-    String ttl = execution.query().dnsTtl();
-    return new Result(
-        execution.query().service().service(),
-        execution.nodes(),
-        ttl.isEmpty() ? Optional.<Duration>empty() : Optional.of(GoDuration.parse(ttl)),
-        !execution.query().service().near().isEmpty() || execution.failovers() > 0,
-        execution.belowThreshold());
   }
 }

@@ -2,6 +2,9 @@ package org.consulkv.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -40,10 +43,11 @@ public class DnsFuzzTest extends FuzzTarget {
     Optional<DnsQuery> query = DnsQuery.read(input, false);
     if (query.isPresent()) {
       DnsResponse response = respond(query.get());
-      Bytes sent = response.written(Bytes.owning(input), new SplittableRandom(1));
+      ByteBuf out = Unpooled.buffer();
+      response.write(out, 1, new SplittableRandom(1));
+      Bytes sent = Bytes.owning(ByteBufUtil.getBytes(out));
       assertThat(new Message(sent.shared()).getQuestion()).isEqualTo(query.get().question());
       assertThat(sent.length()).isLessThanOrEqualTo(Math.max(512, query.get().ednsBytes()));
-      assertThat(DnsResponse.decode(response.encoded()).encoded()).isEqualTo(response.encoded());
     }
   }
 

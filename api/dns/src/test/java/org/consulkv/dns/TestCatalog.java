@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
-import org.consulkv.dns.forward.ServiceResponses;
-import org.consulkv.dns.forward.TokenWarnings;
+import org.consulkv.dns.answer.CatalogAnswers;
+import org.consulkv.dns.answer.SharedAnswers;
+import org.consulkv.dns.answer.TokenWarnings;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
@@ -20,6 +22,7 @@ import org.consulkv.dns.lookup.Zone;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
+import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Authorizer;
@@ -34,6 +37,8 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.state.query.QueryId;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
@@ -100,16 +105,29 @@ public final class TestCatalog {
     log.lead(leads);
   }
 
-  public AnswerSource.Local source() {
-    return new AnswerSource.Local(
-        this::config,
-        server,
-        queries,
-        () -> "",
-        () -> SERIAL,
-        Optional.empty(),
-        new TokenWarnings(() -> 0),
-        new ServiceResponses(time::nanos, () -> 64 << 20));
+  public AnswerSource source() {
+    var shared = new SharedAnswers(time::nanos, () -> 64 << 20);
+    var answers = new CatalogAnswers(server, shared, () -> SERIAL, (_, _, _) -> queries);
+    return new AnswerSource(this::config, () -> "", answers, null, new TokenWarnings(() -> 0));
+  }
+
+  /// The result of a prepared query for the service `web`.
+  public static Optional<QueryResult> executed(List<Health> instances, String ttl, String near) {
+    var service =
+        new PreparedQuery.ServiceQuery(
+            "web", PreparedQuery.Failover.NONE, false, null, near, null, null, null, false);
+    var query =
+        new PreparedQuery(
+            new QueryId(new UUID(0, 0)),
+            "",
+            "",
+            "",
+            service,
+            ttl,
+            PreparedQuery.Template.NONE,
+            0,
+            0);
+    return Optional.of(new QueryResult(query, instances, "dc1", 0, false));
   }
 
   public List<Health> health(String service) {

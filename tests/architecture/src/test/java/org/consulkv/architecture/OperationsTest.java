@@ -47,6 +47,7 @@ class OperationsTest {
 
   private static final Map<String, String> MAY_USE_STATE =
       Map.ofEntries(
+          entry("dns.answer.RemoteLookup", "is an operation that needs the library for DNS"),
           entry("node.CatchUpGate", "refuses the calls of agents until the server has caught up"),
           entry("node.ServerNode", "assembles a server from its store and its log"),
           entry(

@@ -253,7 +253,7 @@ public final class Cluster {
   private <R extends @Nullable Object> CompletableFuture<Reply<R>> toDatacenter(Call<?, R> call) {
     String datacenter = call.options().datacenter();
     if (!router.knows(datacenter)) {
-      throw new OutageException(ErrorKind.REFUSED, Router.NO_PATH, null);
+      throw new OutageException.UnknownDatacenter();
     }
     call.origin().beginWait(call.operation().isQuery());
     return received(
@@ -285,7 +285,9 @@ public final class Cluster {
     }
     boolean isQuery = call.operation().isQuery();
     // An action may wait for another datacenter.
-    boolean isPrompt = call.operation() instanceof Read<?> && !options.query().blocks();
+    boolean isPrompt =
+        (call.operation() instanceof Read<?> || declared.has(Trait.PROMPT))
+            && !options.query().blocks();
     var routed =
         new RoutedCall(
             declared.method().name(),

@@ -74,13 +74,17 @@ final class RemoteFailure {
             error.kind().name(),
             String.valueOf(error.getMessage()),
             error instanceof Revoked,
-            isOutage);
+            isOutage,
+            RpcErrors.isUnknownDatacenter(error));
     return new OperationReply(Bytes.EMPTY, 0, false, provenance, Optional.of(failure));
   }
 
   static RuntimeException toException(Failure failure, Provenance provenance) {
     if (failure.unknownToken()) {
       return new Revoked(provenance);
+    }
+    if (failure.unknownDatacenter()) {
+      return new OutageException.UnknownDatacenter();
     }
     ErrorKind kind =
         Stream.of(ErrorKind.values())

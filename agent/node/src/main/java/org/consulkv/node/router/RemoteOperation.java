@@ -48,6 +48,9 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     IDEMPOTENT,
     /// It starts on a worker, because even a short request can take too long for a network thread.
     COSTLY,
+    /// It is an action, but as with a read, a server that is slow to answer it counts as hanging.
+    PROMPT,
+
     /// It needs no permission, and must also run while no token can be checked.
     IGNORES_TOKEN,
     /// A server that runs it for its own agent has all permissions, whatever the token. Such a call

@@ -10,7 +10,6 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.error.UnknownTokenException;
 
 /// Converts the errors of a server to those of calls between agents.
 public final class RpcErrors {
@@ -35,11 +34,9 @@ public final class RpcErrors {
     return translated(query.thenApplyAsync(encode, CallWorkers.forResponse()), result);
   }
 
-  /// Whether a server has refused a call because of its token. The format of calls has only the
-  /// text for this reason.
-  public static boolean isUnknownToken(Throwable failure) {
-    return String.valueOf(AsyncErrors.cause(failure).getMessage())
-        .endsWith(UnknownTokenException.PHRASE);
+  /// Whether an operation has failed because the servers know no datacenter of that name.
+  public static boolean isUnknownDatacenter(Throwable failure) {
+    return AsyncErrors.cause(failure) instanceof OutageException.UnknownDatacenter;
   }
 
   /// Whether a call of a [Router] has failed because no server could answer, and not because one

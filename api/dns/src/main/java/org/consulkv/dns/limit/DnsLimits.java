@@ -51,8 +51,14 @@ public final class DnsLimits {
 
   private DnsLimits() {}
 
-  /// Bytes of the cached responses and their queries, for each event loop.
+  /// Bytes of the cached responses and their queries, for each event loop of a server. The loops
+  /// have a third of the share together.
   public static long cachedBytes() {
-    return HeapShare.DNS_ANSWERS.bytes() / PROCESSORS;
+    return HeapShare.DNS_ANSWERS.bytes() / 3 / PROCESSORS;
+  }
+
+  /// Bytes of the answers that all event loops share.
+  public static long sharedBytes(boolean isServer) {
+    return HeapShare.DNS_ANSWERS.bytes() - (isServer ? cachedBytes() * PROCESSORS : 0);
   }
 }

@@ -45,7 +45,7 @@ final class AnswerCache {
   /// Returns the response to a query with the same bytes after the id.
   @Nullable DnsResponse find(ByteBuf message, boolean tcp) {
     int length = message.readableBytes() - ID_BYTES;
-    if (length > probe.bytes.length) {
+    if (length <= 0 || length > probe.bytes.length) {
       return null;
     }
     message.getBytes(message.readerIndex() + ID_BYTES, probe.bytes, 0, length);

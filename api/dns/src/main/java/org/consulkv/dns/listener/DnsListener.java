@@ -217,13 +217,6 @@ public final class DnsListener implements AutoCloseable {
         .toList();
   }
 
-  private QuestionHandler questionHandler(EventLoop loop, RandomGenerator random) {
-    return switch (source) {
-      case AnswerSource.Local local -> new LocalQuestionHandler(local, loop, transport, random);
-      case AnswerSource.Remote remote -> new RemoteQuestionHandler(remote, loop, transport, random);
-    };
-  }
-
   private LoopHandlers handlers(Channel channel) {
     return handlersByLoop.computeIfAbsent(
         channel.eventLoop(),
@@ -231,7 +224,8 @@ public final class DnsListener implements AutoCloseable {
           RandomGenerator random =
               RandomGeneratorFactory.of("L64X128MixRandom")
                   .create(randomSource.below(Long.MAX_VALUE));
-          return new LoopHandlers(questionHandler(loop, random), random);
+          return new LoopHandlers(
+              new AgentQuestionHandler(source, loop, transport, random), random);
         });
   }
 

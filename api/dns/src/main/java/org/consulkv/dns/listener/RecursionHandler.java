@@ -21,9 +21,9 @@ final class RecursionHandler {
     this.recursor = recursor;
   }
 
-  void answer(Zone zone, DnsQuery query, Name name, byte[] message, Responder responder) {
-    DnsConfig dns = zone.config();
-    ResponseBuilder responses = new ResponseBuilder(dns, !dns.recursors().isEmpty());
+  void answer(DnsConfig dns, DnsQuery query, Name name, byte[] message, Responder responder) {
+
+    ResponseBuilder responses = new ResponseBuilder(dns, false);
     if (dns.recursors().isEmpty()) {
       DnsResponse refusal =
           Zone.isReverse(name)

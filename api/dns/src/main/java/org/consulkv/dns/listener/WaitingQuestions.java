@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.dns.limit.DnsLimits;
+import org.consulkv.dns.lookup.Topic;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
@@ -30,6 +31,11 @@ final class WaitingQuestions {
 
   WaitingQuestions(EventLoop loop) {
     this.loop = loop;
+  }
+
+  /// Names the servers that an answer may depend on.
+  static String destination(Topic topic) {
+    return topic.datacenter().isEmpty() && topic.query().isPresent() ? QUERIES : topic.datacenter();
   }
 
   /// Starts a call unless too many are waiting, and passes its completed future to `then` on the

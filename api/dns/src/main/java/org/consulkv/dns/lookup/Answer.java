@@ -109,7 +109,7 @@ public record Answer(
   }
 
   /// An answer without records.
-  static Answer empty(int rcode) {
+  public static Answer empty(int rcode) {
     return new Answer(rcode, List.of(), Order.FIXED, 0, List.of(), List.of());
   }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.consulkv.base.text.FoldedName;
@@ -45,9 +44,9 @@ final class InstanceAnswers {
   private final @Nullable Report report;
   private long metaBytes;
 
-  /// Receives the ID and the record of each instance on a node of this datacenter, unless an
-  /// instance on another node has the same record.
-  record Report(String node, BiConsumer<String, Record> listener) {}
+  /// Collects the instances on a node of this datacenter by their record, unless an instance on
+  /// another node has the same record.
+  record Report(String node, Map<Record, List<Health>> found) {}
 
   InstanceAnswers(Zone zone, AliasResolver aliases, Record soa, @Nullable Report report) {
     this.report = report;
@@ -93,7 +92,8 @@ final class InstanceAnswers {
     for (Health instance : onNode) {
       records(List.of(instance), question).stream()
           .filter(record -> !ofOthers.contains(record))
-          .forEach(record -> to.listener().accept(instance.service().id(), record));
+          .forEach(
+              record -> to.found().computeIfAbsent(record, _ -> new ArrayList<>()).add(instance));
     }
   }
 

@@ -2,14 +2,14 @@ package org.consulkv.dns.lookup;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.base.text.GoDuration;
 import org.consulkv.dns.lookup.Answer.Order;
 import org.consulkv.dns.lookup.Answer.RecordGroup;
 import org.consulkv.dns.lookup.ParsedName.Apex;
@@ -23,8 +23,10 @@ import org.consulkv.dns.lookup.ParsedName.Unknown;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.catalog.HealthFilter;
 import org.consulkv.server.discovery.catalog.InstanceSet;
+import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.query.PreparedQuery;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
@@ -47,7 +49,6 @@ public final class Lookup {
 
   private static final int V4_HEX = 8;
   private static final int V6_HEX = 32;
-  private static final Duration NO_TTL = Duration.ZERO;
 
   private final Zone zone;
   private final QueryExecutor queries;
@@ -67,10 +68,9 @@ public final class Lookup {
     this.report = report;
   }
 
-  /// The same lookup, which also passes on the ID and the record of each instance on a node that it
-  /// finds.
-  public Lookup reporting(String node, BiConsumer<String, Record> listener) {
-    return new Lookup(zone, queries, soa, new InstanceAnswers.Report(node, listener));
+  /// The same lookup, which also collects the instances on a node that it finds, by their record.
+  public Lookup reporting(String node, Map<Record, List<Health>> found) {
+    return new Lookup(zone, queries, soa, new InstanceAnswers.Report(node, found));
   }
 
   /// Returns the answer; empty if the name is not in the agent's domains.
@@ -88,7 +88,7 @@ public final class Lookup {
         : Optional.empty();
   }
 
-  /// Answers a question [about a service][#service(Question)] from its instances alone.
+  /// Answers a question [about a service][Topic#service] from its instances alone.
   ///
   /// @param restricted whether the caller may not read all of them
   /// @return empty if an alias leads to another name in the agent's domains
@@ -115,59 +115,13 @@ public final class Lookup {
     if (question.type() == Type.NS) {
       return catalogReader.seesAllInstances();
     }
-    return otherDatacenter(question).isPresent()
-        || switch (ParsedName.of(zone.labels(question.name()), question.type())) {
+    ParsedName name = ParsedName.of(zone.labels(question.name()), question.type());
+    return zone.isElsewhere(name)
+        || switch (name) {
           case Apex _, Unknown _, OfAddress _ -> true;
           case OfNode _ -> catalogReader.seesAllNodes();
           case OfService _, OfConnect _, OfIngress _, OfQuery _ -> catalogReader.seesAllInstances();
         };
-  }
-
-  /// Whether the question is about a service of this datacenter.
-  public boolean isAboutService(Question question) {
-    return service(question).isPresent();
-  }
-
-  /// The service of this datacenter that the question is about.
-  public Optional<String> service(Question question) {
-    return zone.contains(question.name())
-            && !isAboutZone(question.type())
-            && ParsedName.of(zone.labels(question.name()), question.type())
-                instanceof OfService(var service, var _, var _, var datacenter)
-            && !isElsewhere(datacenter)
-        ? Optional.of(service)
-        : Optional.empty();
-  }
-
-  private static boolean isAboutZone(int type) {
-    return type == Type.AXFR || type == Type.IXFR || type == Type.SOA || type == Type.NS;
-  }
-
-  /// The datacenter that the question is about, if it is another one.
-  public Optional<String> otherDatacenter(Question question) {
-    if (!zone.contains(question.name())) {
-      return Optional.empty();
-    }
-    Optional<String> asked =
-        switch (ParsedName.of(zone.labels(question.name()), question.type())) {
-          case OfNode(var _, var datacenter) -> datacenter;
-          case OfService(var _, var _, var _, var datacenter) -> datacenter;
-          case OfConnect(var _, var datacenter) -> datacenter;
-          case OfIngress(var _, var datacenter) -> datacenter;
-          case OfQuery(var _, var datacenter) -> datacenter;
-          case Apex _, Unknown _, OfAddress _ -> Optional.empty();
-        };
-    return asked.filter(datacenter -> !zone.isLocal(datacenter));
-  }
-
-  /// The name or id of the prepared query of this datacenter that the question is about.
-  public Optional<String> query(Question question) {
-    return zone.contains(question.name())
-            && ParsedName.of(zone.labels(question.name()), question.type())
-                instanceof OfQuery(var nameOrId, var datacenter)
-            && !isElsewhere(datacenter)
-        ? Optional.of(nameOrId)
-        : Optional.empty();
   }
 
   private Answer answer(CatalogReader catalogReader, Question question, int depth) {
@@ -185,7 +139,9 @@ public final class Lookup {
                         ? answer(catalogReader, next, depth - 1)
                         : Answer.empty(Rcode.NOERROR));
         ParsedName subject = ParsedName.of(zone.labels(question.name()), question.type());
-        yield about(catalogReader, subject, question, aliases);
+        yield zone.isElsewhere(subject)
+            ? missing()
+            : about(catalogReader, subject, question, aliases);
       }
     };
   }
@@ -195,11 +151,6 @@ public final class Lookup {
     var instances = new InstanceAnswers(zone, aliases, soa, report);
     return switch (subject) {
       case Apex _, Unknown _ -> missing();
-      case OfNode(var _, var datacenter) when isElsewhere(datacenter) -> missing();
-      case OfService(var _, var _, var _, var datacenter) when isElsewhere(datacenter) -> missing();
-      case OfConnect(var _, var datacenter) when isElsewhere(datacenter) -> missing();
-      case OfIngress(var _, var datacenter) when isElsewhere(datacenter) -> missing();
-      case OfQuery(var _, var datacenter) when isElsewhere(datacenter) -> missing();
       case OfNode(var name, var _) ->
           catalogReader
               .node(name)
@@ -237,10 +188,6 @@ public final class Lookup {
     return Answer.nothing(Rcode.NXDOMAIN, soa, Order.FIXED);
   }
 
-  private boolean isElsewhere(Optional<String> datacenter) {
-    return datacenter.isPresent() && !zone.isLocal(datacenter.get());
-  }
-
   private InstanceSet usable(InstanceSet selected) {
     return selected.admittedBy(HealthFilter.of(zone.config().onlyPassing()));
   }
@@ -272,18 +219,23 @@ public final class Lookup {
 
   private Answer query(
       CatalogReader catalogReader, String nameOrId, Question question, InstanceAnswers instances) {
-    Optional<QueryExecutor.Result> found = queries.run(catalogReader, nameOrId, question.asker());
+    Optional<QueryResult> found = queries.run(catalogReader, nameOrId, question.asker());
     if (found.isEmpty()) {
       return missing();
     }
-    QueryExecutor.Result result = found.get();
-    catalogReader.count(result.instances());
-    long ttl = result.ttl().orElse(NO_TTL).toSeconds();
+    QueryResult result = found.get();
+    PreparedQuery query = result.query();
+    catalogReader.count(result.nodes());
+    // Instances of another datacenter keep the order in which that datacenter returned them.
+    // Shuffled answers would be cached until the state of this datacenter changes.
+    boolean isOrdered = !query.service().near().isEmpty() || result.failovers() > 0;
     return instances.answer(
-        new InstanceSet(result.instances(), result.belowThreshold()),
+        new InstanceSet(result.nodes(), result.belowThreshold()),
         question,
-        result.ttl().isPresent() ? ttl : zone.serviceTtl(result.service()),
-        result.near() ? Order.NEAREST : Order.ANY);
+        query.dnsTtl().isEmpty()
+            ? zone.serviceTtl(query.service().service())
+            : GoDuration.parse(query.dnsTtl()).toSeconds(),
+        isOrdered ? Order.NEAREST : Order.ANY);
   }
 
   /// Answers with the address that the name contains. Its family determines the type of the record,

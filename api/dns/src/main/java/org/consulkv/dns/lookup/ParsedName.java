@@ -36,7 +36,9 @@ sealed interface ParsedName {
   /// A name that cannot exist.
   record Unknown() implements ParsedName {}
 
-  ParsedName UNKNOWN = new Unknown();
+  default Optional<String> datacenter() {
+    return Optional.empty();
+  }
 
   /// @param labels in lower case, without the domain
   /// @param type in questions for SRV records, the label `service` is optional
@@ -49,20 +51,20 @@ sealed interface ParsedName {
     List<String> rest = labels;
     while (endsWithPair(rest)) {
       if (pairs.put(rest.getLast(), rest.get(rest.size() - 2)) != null) {
-        return UNKNOWN;
+        return new Unknown();
       }
       rest = rest.subList(0, rest.size() - 2);
     }
     int word = lastWord(rest);
     boolean implied = word < 0 && type == Type.SRV && startsAsRfc2782(rest);
     if (word < 1 && !implied) {
-      return UNKNOWN;
+      return new Unknown();
     }
     List<String> after = rest.subList(implied ? 2 : word + 1, rest.size());
     if (after.size() > (pairs.containsKey("dc") ? 0 : 1)
         || !pairs.getOrDefault("ns", "default").equals("default")
         || !pairs.getOrDefault("ap", "default").equals("default")) {
-      return UNKNOWN;
+      return new Unknown();
     }
     Optional<String> datacenter =
         Optional.ofNullable(after.isEmpty() ? pairs.get("dc") : after.getFirst());
@@ -70,7 +72,9 @@ sealed interface ParsedName {
     if (implied || rest.get(word).equals("service")) {
       return service(rest.subList(0, implied ? 2 : word), port, datacenter);
     }
-    return port.isPresent() ? UNKNOWN : about(rest.get(word), rest.subList(0, word), datacenter);
+    return port.isPresent()
+        ? new Unknown()
+        : about(rest.get(word), rest.subList(0, word), datacenter);
   }
 
   /// In `web.service.dc`, the last label is the name of a datacenter and does not end a pair.
@@ -106,10 +110,12 @@ sealed interface ParsedName {
     return switch (word) {
       case "node" -> new OfNode(String.join(".", before), datacenter);
       case "query" -> new OfQuery(query(before), datacenter);
-      case "addr" -> before.size() == 1 ? new OfAddress(before.getFirst()) : UNKNOWN;
-      case "connect" -> before.size() == 1 ? new OfConnect(before.getFirst(), datacenter) : UNKNOWN;
-      case "ingress" -> before.size() == 1 ? new OfIngress(before.getFirst(), datacenter) : UNKNOWN;
-      default -> UNKNOWN; // Only Envoy can route the addresses of `virtual`.
+      case "addr" -> before.size() == 1 ? new OfAddress(before.getFirst()) : new Unknown();
+      case "connect" ->
+          before.size() == 1 ? new OfConnect(before.getFirst(), datacenter) : new Unknown();
+      case "ingress" ->
+          before.size() == 1 ? new OfIngress(before.getFirst(), datacenter) : new Unknown();
+      default -> new Unknown(); // Only Envoy can route the addresses of `virtual`.
     };
   }
 

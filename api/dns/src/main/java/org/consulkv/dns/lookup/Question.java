@@ -12,7 +12,7 @@ import org.xbill.DNS.Name;
 ///   client subnet option, else the sender
 public record Question(Name name, int type, InetAddress asker) {
   /// The same question for another name, such as the target of an alias.
-  Question of(Name other) {
+  public Question of(Name other) {
     return new Question(other, type, asker);
   }
 }

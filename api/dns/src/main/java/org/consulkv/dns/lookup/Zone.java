@@ -26,9 +26,9 @@ public final class Zone {
   private final Name domain;
   private final Optional<Name> altDomain;
   private final String datacenter;
-  private final DnsConfig config;
+  private final ZoneSettings config;
 
-  private Zone(Name domain, Optional<Name> altDomain, String datacenter, DnsConfig config) {
+  private Zone(Name domain, Optional<Name> altDomain, String datacenter, ZoneSettings config) {
     this.domain = domain;
     this.altDomain = altDomain;
     this.datacenter = datacenter;
@@ -38,13 +38,13 @@ public final class Zone {
   /// @throws IllegalArgumentException if a domain is not a valid DNS name
   public static Zone of(AgentConfig config) {
     NodeConfig node = config.node();
-    return of(node.domain(), node.datacenter(), config.dns());
+    return of(ZoneSettings.of(node.domain(), config.dns()), node.datacenter());
   }
 
   /// @throws IllegalArgumentException if a domain is not a valid DNS name
-  public static Zone of(String domain, String datacenter, DnsConfig config) {
+  public static Zone of(ZoneSettings config, String datacenter) {
     return new Zone(
-        domain("domain", domain),
+        domain("domain", config.domain()),
         config.altDomain().map(text -> domain("alt_domain", text)),
         datacenter,
         config);
@@ -58,13 +58,14 @@ public final class Zone {
     }
   }
 
-  /// The main domain.
-  public Name domain() {
-    return domain;
+  /// The zone with which the servers of a datacenter answer this agent.
+  ///
+  /// @param other empty for this one
+  public Zone in(String other) {
+    return other.isEmpty() ? this : new Zone(domain, altDomain, other, config);
   }
 
-  /// The configuration of the DNS interface.
-  public DnsConfig config() {
+  public ZoneSettings config() {
     return config;
   }
 
@@ -102,6 +103,10 @@ public final class Zone {
       labels.add(FoldedName.fold(new String(label, 1, label.length - 1, StandardCharsets.UTF_8)));
     }
     return labels;
+  }
+
+  boolean isElsewhere(ParsedName name) {
+    return name.datacenter().isPresent() && !isLocal(name.datacenter().get());
   }
 
   boolean isLocal(String asked) {
@@ -173,7 +178,7 @@ public final class Zone {
   }
 
   /// @param serial must change whenever the zone does
-  SOARecord soa(long serial) {
+  public SOARecord soa(long serial) {
     DnsConfig.Soa soa = config.soa();
     return new SOARecord(
         domain,

@@ -2,8 +2,6 @@ package org.consulkv.dns.message;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.limit.DnsLimits;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +13,6 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
-import org.xbill.DNS.Section;
 
 /// A DNS query.
 ///
@@ -84,24 +81,16 @@ public record DnsQuery(
     return subnet.map(ClientSubnetOption::getAddress).orElse(sender);
   }
 
-  /// Encodes only what the response depends on, as a key for caches: no id, cookie or padding.
-  public byte[] canonical() {
-    var message = new Message(0);
-    if (question != null) {
-      message.addRecord(question, Section.QUESTION);
-    }
-    if (hasEdns()) {
-      List<EDNSOption> options = List.copyOf(subnet.stream().toList());
-      message.addRecord(new OPTRecord(ednsBytes, 0, 0, 0, options), Section.ADDITIONAL);
-    }
-    return ByteBuffer.wrap(message.toWire()).putShort(2, (short) repeatedFlags()).array();
-  }
-
-  /// Removes what a response about a service only repeats: flags, the subnet and the case of the
-  /// name. [ResponseBuilder#addressed] puts them back.
-  public DnsQuery general() {
-    Record lower = question == null ? null : question.withName(question.getName().canonicalize());
-    return new DnsQuery(0, lower, rcode, ednsBytes, Optional.empty(), tcp);
+  /// Removes what a response only repeats: the flags and the subnet. [ResponseBuilder#addressed]
+  /// puts them back.
+  ///
+  /// @param foldsCase whether the case of the name is removed, too
+  public DnsQuery general(boolean foldsCase) {
+    Record asked =
+        question != null && foldsCase
+            ? question.withName(question.getName().canonicalize())
+            : question;
+    return new DnsQuery(0, asked, rcode, ednsBytes, Optional.empty(), tcp);
   }
 
   /// Whether the client supports EDNS.

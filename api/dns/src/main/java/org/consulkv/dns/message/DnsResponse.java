@@ -1,18 +1,10 @@
 package org.consulkv.dns.message;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import java.io.IOException;
 import java.util.Arrays;
-import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.dns.limit.DnsLimits;
-import org.consulkv.dns.message.ResponsePartsCodec.GroupParts;
-import org.consulkv.dns.message.ResponsePartsCodec.ResponseParts;
-import org.xbill.DNS.Flags;
 
 /// A response that is encoded once, and written any number of times, each time with the id of
 /// another query and in another order.
@@ -23,15 +15,9 @@ public final class DnsResponse {
   private static final int OPT_HEADER = 11;
   private static final int COUNTS = 8;
 
-  private final int flags;
-  private final byte[] question;
-  private final byte[] opt;
+  private final Content content;
   private final EncodedRecordGroup[] choices;
-  private final boolean shuffled;
-  private final Limits limits;
-  private final EncodedRecord[] authority;
-  private final EncodedRecord[] extras;
-  private final boolean restricted;
+  private final int choiceBytes;
   private final int room;
   private final int bytes;
 
@@ -57,99 +43,48 @@ public final class DnsResponse {
       boolean restricted) {}
 
   DnsResponse(Content content) {
+    this(content, Stream.of(content.choices()).mapToInt(it -> it.size() + it.extrasSize()).sum());
+  }
 
-    flags = content.flags();
-    question = content.question();
-    opt = content.opt();
+  private DnsResponse(Content content, int choiceBytes) {
+    this.choiceBytes = choiceBytes;
+
+    this.content = content;
     choices = content.choices();
-    shuffled = content.shuffled();
-    limits = content.limits();
-    authority = content.authority();
-    extras = content.extras();
-    restricted = content.restricted();
-    int fixed = HEADER + question.length + opt.length + EncodedRecord.size(authority, true);
-    room = limits.bytes() - fixed;
-    int all = fixed + EncodedRecord.size(extras, true);
-    synchronized (choices) {
-      for (EncodedRecordGroup choice : choices) {
-        all += choice.size() + choice.extrasSize();
-      }
-    }
-    bytes = all;
+    int fixed =
+        HEADER
+            + content.question().length
+            + content.opt().length
+            + EncodedRecord.size(content.authority(), true);
+    room = content.limits().bytes() - fixed;
+    bytes = fixed + EncodedRecord.size(content.extras(), true) + choiceBytes;
   }
 
   /// @param sameQuestion may differ only in case, because records point into it
   DnsResponse with(int addedFlags, byte[] sameQuestion, byte[] otherOpt) {
     return new DnsResponse(
         new Content(
-            flags | addedFlags,
+            content.flags() | addedFlags,
             sameQuestion,
             otherOpt,
             choices,
-            shuffled,
-            limits,
-            authority,
-            extras,
-            restricted));
+            content.shuffled(),
+            content.limits(),
+            content.authority(),
+            content.extras(),
+            content.restricted()),
+        choiceBytes);
   }
 
   /// The options of its OPT record; none without one.
   byte[] options() {
-    return Arrays.copyOfRange(opt, Math.min(OPT_HEADER, opt.length), opt.length);
-  }
-
-  /// The same response with the flag that makes a client ask again over TCP.
-  public DnsResponse truncated() {
-    return with(DnsQuery.bit(Flags.TC), question, opt);
-  }
-
-  /// Encodes the response for a client agent of release 1.0.0, which writes it for its clients.
-  public Bytes encoded() {
-    return ResponsePartsCodec.RESPONSE_PARTS.toBytes(
-        new ResponseParts(
-            flags,
-            Bytes.owning(question),
-            Bytes.owning(opt),
-            parts(),
-            shuffled,
-            limits,
-            EncodedRecord.parts(authority),
-            EncodedRecord.parts(extras)));
-  }
-
-  private List<GroupParts> parts() {
-    synchronized (choices) {
-      return Stream.of(choices).map(EncodedRecordGroup::parts).toList();
-    }
-  }
-
-  /// Decodes a response as such an agent does.
-  ///
-  /// @throws IOException if it is malformed
-  public static DnsResponse decode(Bytes encoded) throws IOException {
-    ResponseParts parts = ResponsePartsCodec.RESPONSE_PARTS.decode(encoded.shared());
-    Limits sent = parts.limits();
-    int count = parts.choices().size();
-    return new DnsResponse(
-        new Content(
-            parts.flags(),
-            parts.question().shared(),
-            parts.opt().shared(),
-            parts.choices().stream().map(EncodedRecordGroup::of).toArray(EncodedRecordGroup[]::new),
-            parts.shuffled(),
-            new Limits(
-                Math.min(sent.offered(), count),
-                Math.min(sent.most(), count),
-                sent.bytes(),
-                sent.cutFlag()),
-            EncodedRecord.of(parts.authority()),
-            EncodedRecord.of(parts.extras()),
-            false)); // Agents cache responses only without access control.
+    return Arrays.copyOfRange(
+        content.opt(), Math.min(OPT_HEADER, content.opt().length), content.opt().length);
   }
 
   /// Whether it reports [TokenProblem#RESTRICTED], or would if the client supported EDNS.
   public boolean restricted() {
-    return restricted;
+    return content.restricted();
   }
 
   /// The length with all records, which is also about the memory that it uses.
@@ -177,12 +112,12 @@ public final class DnsResponse {
 
   private void writeLocked(ByteBuf out, int id, RandomGenerator random) {
     int start = out.writerIndex();
-    out.writeShort(id).writeShort(flags).writeZero(COUNTS).writeBytes(question);
+    out.writeShort(id).writeShort(content.flags()).writeZero(COUNTS).writeBytes(content.question());
     int left = room;
     int taken = 0;
     int records = 0;
     boolean bare = false; // A single choice, written without its additional records.
-    while (taken < limits.most() && !bare) {
+    while (taken < content.limits().most() && !bare) {
       EncodedRecordGroup choice = pick(taken, random);
       int size = choice.size() + choice.extrasSize();
       if (size > left) {
@@ -196,28 +131,21 @@ public final class DnsResponse {
       records += choice.writeRecords(out, start);
       taken++;
     }
-    for (EncodedRecord record : authority) {
+    for (EncodedRecord record : content.authority()) {
       int _ = record.write(out, start, start);
     }
     int added = writeExtras(out, start, bare ? 0 : taken, left);
-    if (bare || taken < limits.offered()) {
+    if (bare || taken < content.limits().offered()) {
       writeHead(out, start, taken, records, added);
     } else {
-      out.writeBytes(opt);
-      writeHead(out, start, taken, records, opt.length == 0 ? added : added + 1);
+      out.writeBytes(content.opt());
+      writeHead(out, start, taken, records, content.opt().length == 0 ? added : added + 1);
     }
-  }
-
-  /// Writes the response to the query whose message is given.
-  public Bytes written(Bytes question, RandomGenerator random) {
-    ByteBuf out = Unpooled.buffer(mostBytes());
-    write(out, question.at(0) << 8 | question.at(1), random);
-    return Bytes.owning(ByteBufUtil.getBytes(out));
   }
 
   /// Moves a choice that was not written yet to the position `taken`, and returns it.
   private EncodedRecordGroup pick(int taken, RandomGenerator random) {
-    if (shuffled) {
+    if (content.shuffled()) {
       int other = taken + random.nextInt(choices.length - taken);
       EncodedRecordGroup picked = choices[other];
       choices[other] = choices[taken];
@@ -233,7 +161,7 @@ public final class DnsResponse {
       added += choices[i].writeExtras(out, start);
     }
     int left = room;
-    for (EncodedRecord extra : extras) {
+    for (EncodedRecord extra : content.extras()) {
       left -= extra.size(true);
       if (left < 0) {
         break;
@@ -245,12 +173,12 @@ public final class DnsResponse {
   }
 
   private void writeHead(ByteBuf out, int start, int taken, int records, int added) {
-    if (taken < limits.offered()) {
-      out.setShort(start + 2, flags | limits.cutFlag());
+    if (taken < content.limits().offered()) {
+      out.setShort(start + 2, content.flags() | content.limits().cutFlag());
     }
-    out.setShort(start + 4, question.length == 0 ? 0 : 1);
+    out.setShort(start + 4, content.question().length == 0 ? 0 : 1);
     out.setShort(start + 6, records);
-    out.setShort(start + 8, authority.length);
+    out.setShort(start + 8, content.authority().length);
     out.setShort(start + 10, added);
   }
 }

@@ -1,11 +1,9 @@
 package org.consulkv.dns.message;
 
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
-import org.consulkv.base.binary.Bytes;
-import org.consulkv.dns.message.ResponsePartsCodec.RecordParts;
 import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -30,6 +28,14 @@ final class EncodedRecord {
 
   private static final int SRV_NUMBERS = 6;
 
+  /// The type and the class precede the TTL.
+  private static final int TTL_AT = 4;
+
+  /// The minimum is one second, because zero would make every client ask again, at the worst time.
+  ///
+  /// @see "RFC 8767, 4"
+  private static final int MAX_STALE_TTL_SECONDS = 30;
+
   private final byte[] owner;
   private final byte[] rest;
   private final int ownerInQuestion;
@@ -42,49 +48,31 @@ final class EncodedRecord {
     this.ownerInLead = ownerInLead;
   }
 
-  /// Converts records for another agent.
-  static List<RecordParts> parts(EncodedRecord[] records) {
-    return Stream.of(records)
-        .map(one ->
-            new RecordParts(
-                Bytes.owning(one.owner),
-                Bytes.owning(one.rest),
-                one.ownerInQuestion,
-                one.ownerInLead))
-        .toList();
-  }
-
   /// Encodes records that do not refer to another one.
   ///
   /// @param question the name in the question; the root to disable compression
-  static EncodedRecord[] all(List<Record> records, Name question) {
+  /// @param isStale whether the records are last known ones
+  static EncodedRecord[] all(List<Record> records, Name question, boolean isStale) {
     return records.stream()
-        .map(record -> of(record, question, NOWHERE))
+        .map(record -> of(record, question, NOWHERE, isStale))
         .toArray(EncodedRecord[]::new);
   }
 
   /// Encodes a record about the target of another one.
   ///
   /// @param lead the other record, which precedes this one in the message
-  static EncodedRecord about(Record lead, Record record, Name question) {
+  static EncodedRecord about(Record lead, Record record, Name question, boolean isStale) {
     boolean pointed = question.labels() > 1 && same(record.getName(), target(lead));
-    return of(record, question, pointed ? targetAt(lead) : NOWHERE);
+    return of(record, question, pointed ? targetAt(lead) : NOWHERE, isStale);
   }
 
-  static EncodedRecord[] of(List<RecordParts> records) {
-    return records.stream()
-        .map(one ->
-            new EncodedRecord(
-                one.owner().shared(),
-                one.rest().shared(),
-                one.ownerInQuestion(),
-                one.ownerInLead()))
-        .toArray(EncodedRecord[]::new);
-  }
-
-  private static EncodedRecord of(Record record, Name question, int ownerInLead) {
+  private static EncodedRecord of(Record record, Name question, int ownerInLead, boolean isStale) {
     byte[] all = record.toWire(Section.ANSWER);
     int length = record.getName().length();
+    if (isStale) {
+      ByteBuffer.wrap(all)
+          .putInt(length + TTL_AT, Math.clamp(record.getTTL(), 1, MAX_STALE_TTL_SECONDS));
+    }
     return new EncodedRecord(
         Arrays.copyOf(all, length),
         Arrays.copyOfRange(all, length, all.length),

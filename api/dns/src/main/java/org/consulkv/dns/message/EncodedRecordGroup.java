@@ -2,7 +2,6 @@ package org.consulkv.dns.message;
 
 import io.netty.buffer.ByteBuf;
 import org.consulkv.dns.lookup.Answer;
-import org.consulkv.dns.message.ResponsePartsCodec.GroupParts;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 
@@ -13,36 +12,26 @@ import org.xbill.DNS.Record;
 final class EncodedRecordGroup {
   private final EncodedRecord[] records;
   private final EncodedRecord[] extras;
-  private final boolean far;
   private final int size;
   private final int extrasSize;
   private int writtenAt;
 
-  EncodedRecordGroup(EncodedRecord[] records, EncodedRecord[] extras, boolean far) {
+  private EncodedRecordGroup(EncodedRecord[] records, EncodedRecord[] extras, boolean far) {
     this.records = records;
     this.extras = extras;
-    this.far = far;
     size = EncodedRecord.size(records, far);
     extrasSize = EncodedRecord.size(extras, far);
   }
 
-  static EncodedRecordGroup of(Answer.RecordGroup choice, Name question, boolean far) {
+  static EncodedRecordGroup of(
+      Answer.RecordGroup choice, Name question, boolean far, boolean isStale) {
     Record lead = choice.records().getFirst();
     EncodedRecord[] extras =
         choice.extras().stream()
-            .map(extra -> EncodedRecord.about(lead, extra, question))
+            .map(extra -> EncodedRecord.about(lead, extra, question, isStale))
             .toArray(EncodedRecord[]::new);
-    return new EncodedRecordGroup(EncodedRecord.all(choice.records(), question), extras, far);
-  }
-
-  static EncodedRecordGroup of(GroupParts parts) {
     return new EncodedRecordGroup(
-        EncodedRecord.of(parts.records()), EncodedRecord.of(parts.extras()), parts.far());
-  }
-
-  /// Converts the group for another agent.
-  GroupParts parts() {
-    return new GroupParts(EncodedRecord.parts(records), EncodedRecord.parts(extras), far);
+        EncodedRecord.all(choice.records(), question, isStale), extras, far);
   }
 
   /// The length of the records.

@@ -1,6 +1,6 @@
 package org.consulkv.dns.message;
 
-import java.util.Arrays;
+import java.util.Objects;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
@@ -9,7 +9,6 @@ import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.DNSOutput;
 import org.xbill.DNS.ExtendedErrorCodeOption;
 import org.xbill.DNS.Flags;
-import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -21,9 +20,8 @@ import org.xbill.DNS.Type;
 /// record.
 ///
 /// @param config limits, compression, and whether truncation is flagged
-/// @param recursion whether recursors are available, which every response announces
 /// @param lastKnown whether answers are marked as stale
-public record ResponseBuilder(DnsConfig config, boolean recursion, boolean lastKnown) {
+public record ResponseBuilder(DnsConfig config, boolean lastKnown) {
   private static final byte[] NOTHING = {};
 
   /// The Extended DNS Error "Other" (RFC 8914, 4.1), which may accompany a successful answer.
@@ -32,8 +30,9 @@ public record ResponseBuilder(DnsConfig config, boolean recursion, boolean lastK
               ExtendedErrorCodeOption.OTHER, "service is below its health threshold")
           .toWire();
 
-  public ResponseBuilder(DnsConfig config, boolean recursion) {
-    this(config, recursion, false);
+  /// Whether recursors are available, which every response announces.
+  public boolean recursion() {
+    return !config.recursors().isEmpty();
   }
 
   /// An authoritative answer. SRV records come with node metadata only if the whole answer fits, so
@@ -51,50 +50,49 @@ public record ResponseBuilder(DnsConfig config, boolean recursion, boolean lastK
     return encode(query, question, answer.withoutNodeMeta());
   }
 
-  private DnsResponse encode(DnsQuery query, Record question, Answer found) {
-    Answer answer = lastKnown ? StaleAnswers.withShortTtl(found) : found;
+  private DnsResponse encode(DnsQuery query, Record question, Answer answer) {
     boolean far = query.mostBytes() > EncodedRecord.POINTER_REACH;
     Name name = config.compression() ? question.getName() : Name.root;
     EncodedRecordGroup[] choices =
         answer.choices().stream()
-            .map(choice -> EncodedRecordGroup.of(choice, name, far))
+            .map(choice -> EncodedRecordGroup.of(choice, name, far, lastKnown))
             .toArray(EncodedRecordGroup[]::new);
     int offered = answer.most() == 0 ? choices.length : Math.min(answer.most(), choices.length);
     return new DnsResponse(
         new DnsResponse.Content(
             flags(query, answer.rcode()) | DnsQuery.bit(Flags.AA),
             bytes(question),
-            opt(
-                query,
-                answer.order() == Order.NEAREST,
-                lastKnown ? StaleAnswers.option(answer) : extendedError(answer)),
+            opt(query, answer.order() == Order.NEAREST, extendedError(answer)),
             choices,
             answer.order() == Order.ANY,
             new DnsResponse.Limits(
                 offered, Math.min(offered, mostAnswers(query)), query.mostBytes(), cutFlag()),
-            EncodedRecord.all(answer.authority(), name),
-            EncodedRecord.all(answer.extras(), name),
+            EncodedRecord.all(answer.authority(), name, lastKnown),
+            EncodedRecord.all(answer.extras(), name, lastKnown),
             answer.restricted()));
   }
 
-  private static byte[] extendedError(Answer answer) {
+  /// @see "RFC 8914, 4.4 and 4.20"
+  private byte[] extendedError(Answer answer) {
+    if (lastKnown) {
+      return new ExtendedErrorCodeOption(
+              answer.rcode() == Rcode.NXDOMAIN
+                  ? ExtendedErrorCodeOption.STALE_NXDOMAIN_ANSWER
+                  : ExtendedErrorCodeOption.STALE_ANSWER)
+          .toWire();
+    }
     if (answer.restricted()) {
       return TokenProblem.RESTRICTED.option();
     }
     return answer.belowThreshold() ? BELOW_THRESHOLD : NOTHING;
   }
 
-  /// Whether a server has reported [Answer#belowThreshold] in its response.
-  public static boolean isBelowThreshold(Message response) {
-    return response.getOPT() != null
-        && response.getOPT().getOptions().stream()
-            .anyMatch(option -> Arrays.equals(option.toWire(), BELOW_THRESHOLD));
-  }
-
   /// Turns the response to the [general][DnsQuery#general] form of a query into that to the query.
-  public static DnsResponse addressed(DnsResponse general, DnsQuery query, Record question) {
-    return general.with(
-        query.repeatedFlags(), bytes(question), opt(query, false, general.options()));
+  ///
+  /// @param isNearest whether the answer is valid for this client only
+  public static DnsResponse addressed(DnsResponse general, DnsQuery query, boolean isNearest) {
+    byte[] question = bytes(Objects.requireNonNull(query.question()));
+    return general.with(query.repeatedFlags(), question, opt(query, isNearest, general.options()));
   }
 
   /// A response that has only an error code.
@@ -125,13 +123,13 @@ public record ResponseBuilder(DnsConfig config, boolean recursion, boolean lastK
   /// The response when recursion failed. Like Consul's, it announces recursion even if there are no
   /// recursors.
   public DnsResponse failure(DnsQuery query, int rcode) {
-    return new ResponseBuilder(config, true).refusal(query, rcode);
+    return refusal(query, rcode | DnsQuery.bit(Flags.RA));
   }
 
   private int flags(DnsQuery query, int rcode) {
     return DnsQuery.bit(Flags.QR)
         | query.repeatedFlags()
-        | (recursion ? DnsQuery.bit(Flags.RA) : 0)
+        | (recursion() ? DnsQuery.bit(Flags.RA) : 0)
         | rcode;
   }
 

@@ -27,6 +27,7 @@ import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.rpc.SocketTransport;
 import org.consulkv.server.discovery.catalog.CatalogReader;
+import org.consulkv.server.discovery.query.QueryResult;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,10 +126,11 @@ class DnsListenerTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
+          public Optional<QueryResult> run(
+              CatalogReader reader, String nameOrId, InetAddress asker) {
             List<Health> all = catalog.health("web");
             List<Health> found = available.get() ? all : List.of();
-            return Optional.of(new Result("web", found, Optional.empty(), true, false));
+            return TestCatalog.executed(found, "", "_agent");
           }
         });
     try (TestDnsListener other = new TestDnsListener(catalog, SocketTransport.best())) {
@@ -147,18 +149,19 @@ class DnsListenerTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
+          public Optional<QueryResult> run(
+              CatalogReader reader, String nameOrId, InetAddress asker) {
             return web();
           }
 
-          private Optional<Result> web() {
+          private Optional<QueryResult> web() {
             List<Health> found = catalog.health("web");
-            return Optional.of(new Result("web", found, Optional.empty(), false, false));
+            return TestCatalog.executed(found, "", "");
           }
 
           @Override
           public CompletableFuture<QueryExecutor> ready(String nameOrId, InetAddress asker) {
-            Optional<Result> found = web();
+            Optional<QueryResult> found = web();
             asked.complete(null);
             return executed.thenApply(_ -> (_, _, _) -> found);
           }
@@ -282,7 +285,7 @@ class DnsListenerTest {
   @Test
   void failsToStartOnAPortThatIsInUse() {
     ListenAddress taken = new ListenAddress.Tcp("127.0.0.1", listening.port());
-    AnswerSource.Local source = catalog.source();
+    AnswerSource source = catalog.source();
 
     assertThatThrownBy(() ->
             DnsListener.start(

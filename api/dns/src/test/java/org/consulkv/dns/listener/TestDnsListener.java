@@ -33,7 +33,7 @@ final class TestDnsListener implements AutoCloseable {
 
   TestDnsListener(TestCatalog catalog, SocketTransport transport, String address) {
     this.catalog = catalog;
-    AnswerSource.Local source = catalog.source();
+    AnswerSource source = catalog.source();
     try {
       listener =
           DnsListener.start(

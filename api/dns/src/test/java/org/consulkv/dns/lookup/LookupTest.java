@@ -3,12 +3,12 @@ package org.consulkv.dns.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.server.discovery.catalog.CatalogReader;
+import org.consulkv.server.discovery.query.QueryResult;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Type;
 
@@ -132,15 +132,10 @@ class LookupTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
+          public Optional<QueryResult> run(
+              CatalogReader reader, String nameOrId, InetAddress asker) {
             return nameOrId.equals("nearest.web")
-                ? Optional.of(
-                    new Result(
-                        "web",
-                        catalog.health("web"),
-                        Optional.of(Duration.ofSeconds(17)),
-                        true,
-                        false))
+                ? TestCatalog.executed(catalog.health("web"), "17s", "_agent")
                 : Optional.empty();
           }
         });
@@ -159,7 +154,8 @@ class LookupTest {
     catalog.runQueriesWith(
         new QueryExecutor() {
           @Override
-          public Optional<Result> run(CatalogReader reader, String nameOrId, InetAddress asker) {
+          public Optional<QueryResult> run(
+              CatalogReader reader, String nameOrId, InetAddress asker) {
             asked.add(nameOrId);
             return Optional.empty();
           }

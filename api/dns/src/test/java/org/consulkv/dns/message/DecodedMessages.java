@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -55,20 +54,7 @@ final class DecodedMessages {
   /// sent.
   byte[] bytes(DnsResponse response) {
     seed++;
-    DnsResponse elsewhere = copy(response);
-    byte[] bytes = write(response);
-    if (!Arrays.equals(bytes, write(elsewhere))) {
-      throw new AssertionError("another agent writes something else");
-    }
-    return bytes;
-  }
-
-  private static DnsResponse copy(DnsResponse response) {
-    try {
-      return DnsResponse.decode(response.encoded());
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
+    return write(response);
   }
 
   private byte[] write(DnsResponse response) {

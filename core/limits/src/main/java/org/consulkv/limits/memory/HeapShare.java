@@ -65,14 +65,8 @@ public enum HeapShare {
   /// The settings of proxies, and empty values, as Consul's agents sent them.
   PROXIES(Scope.AGENT, 512, 0, 64),
 
-  /// Encoded DNS responses of all event loops.
-  DNS_ANSWERS(Scope.AGENT, 256, 0, 64),
-
-  /// The DNS responses that a client agent has built from its views.
-  DNS_AGENT_CACHE(Scope.AGENT, 2048, 64, 64),
-
-  /// Responses to the DNS questions that other agents have forwarded.
-  DNS_SERVICES(Scope.AGENT, 128, 0, 64);
+  /// The DNS answers that an agent has built from its state or its views.
+  DNS_ANSWERS(Scope.AGENT, 96, 64, 128);
 
   /// The way in which the agents of one process have a share together.
   enum Scope {

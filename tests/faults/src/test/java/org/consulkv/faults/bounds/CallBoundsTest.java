@@ -141,8 +141,7 @@ class CallBoundsTest {
           Example.of(
               "node \"load-1\" {policy=\"write\"}",
               secret -> Message.of(1, "load-1", 2, "ticket", 4, "error", 7, secret));
-      case "dns" -> Example.of(READ, CallBoundsTest::question);
-      case "dns.watch" -> Example.of(READ, secret -> Message.of(1, question(secret)));
+
       case "auto-encrypt.sign" ->
           Example.of(
               "node \"n\" {policy=\"write\"}",
@@ -198,12 +197,6 @@ class CallBoundsTest {
   /// A `Uuid` of which only the field `high` is set.
   private static byte[] uuid(long high) {
     return ByteBuffer.allocate(9).put((byte) (1 << 3 | 1)).putLong(high).array();
-  }
-
-  static Message question(String secret) {
-    String question = "\0\1\0\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\41\0\1";
-    Message config = Message.of(5, 1, 10, 3, 15, Message.of());
-    return Message.of(1, question, 2, 1, 3, "\n\0\0\t", 5, secret, 7, "consul.", 8, config);
   }
 
   @TestFactory

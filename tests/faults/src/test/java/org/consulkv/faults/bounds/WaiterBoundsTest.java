@@ -296,8 +296,7 @@ class WaiterBoundsTest {
                 "/v1/kv/%s?recurse&index=%d&token=%s".formatted(prefix(i), index, token);
             return Message.of(1, "GET", 2, target, 6, Message.of(3, Message.of()));
           });
-      case "dns" -> Optional.of(_ -> CallBoundsTest.question(token));
-      case "dns.watch" -> Optional.of(_ -> Message.of(1, CallBoundsTest.question(token), 2, index));
+
       default -> {
         IntFunction<Optional<OperationExample>> example =
             i ->

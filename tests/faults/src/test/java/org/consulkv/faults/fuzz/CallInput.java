@@ -36,7 +36,7 @@ record CallInput(Bytes bytes, int calls) {
   private static final List<String> METHODS =
       List.of(
           "api",
-          "dns",
+          "dns.lookup",
           "query.execute",
           "catalog.view",
           "catalog.change",
@@ -62,7 +62,7 @@ record CallInput(Bytes bytes, int calls) {
 
   /// Methods that may wait for a change or for other members.
   private static final List<String> WAITING =
-      List.of("catalog.alias", "catalog.entry", "dns.watch", "keyring", "vitals.examine");
+      List.of("catalog.alias", "catalog.entry", "view.changes", "keyring", "vitals.examine");
 
   /// @param node the id of the server
   static CallInput make(Gen gen, Corpus corpus, List<String> ids, String node) {

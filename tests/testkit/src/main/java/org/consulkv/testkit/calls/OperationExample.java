@@ -20,6 +20,7 @@ public record OperationExample(
       "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"} ";
   private static final String READ_KEYS = "key_prefix \"\" {policy=\"read\"}";
   private static final String ADDRESS = "10.0.0.9";
+  private static final int SRV = 33;
 
   /// The caller of a test, and the data of its server, which has the service `web`. In
   /// `RpcPermissionsTest`, its instance has the address 10.0.0.9, the prepared query `q` finds it,
@@ -69,6 +70,16 @@ public record OperationExample(
               action("operator = \"write\"", "CERTIFICATE", 1, "ec", 2, key);
           case "discovery-chain.read" ->
               read(READ, "web", 1, Message.of(1, "web", 2, "dc1", 3, "dc1", 4, Message.of()));
+          case "dns.lookup" ->
+              read(
+                  READ,
+                  "\n\0\0\t",
+                  1,
+                  "\3web\7service\6consul\0",
+                  2,
+                  SRV,
+                  3,
+                  Message.of(1, "consul.", 8, Message.of()));
           case "intentions.match" -> read(READ, "web", 2, Message.of(1, "web", 2, "web"));
           case "key-checks.assigned" -> read(ownNode, "", 1, node, 2, it.prefix().length());
           case "key-checks.report" ->

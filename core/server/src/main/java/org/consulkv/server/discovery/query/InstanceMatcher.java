@@ -10,7 +10,7 @@ import org.consulkv.state.query.PreparedQuery.ServiceQuery;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which instances match a prepared query.
-final class InstanceMatcher {
+public final class InstanceMatcher {
   private static final int COMPARISONS_PER_ROW = 4;
 
   private InstanceMatcher() {}
@@ -33,7 +33,7 @@ final class InstanceMatcher {
     return list == null ? 0 : list.size();
   }
 
-  static boolean isHealthy(ServiceQuery target, Health instance, boolean belowThreshold) {
+  public static boolean isHealthy(ServiceQuery target, Health instance, boolean belowThreshold) {
     List<String> ignored = target.ignoreCheckIds() == null ? List.of() : target.ignoreCheckIds();
     for (Check check : instance.checks()) {
       boolean fails = HealthFilter.of(target.onlyPassing()).excludes(check, belowThreshold);

@@ -30,10 +30,11 @@ public record QueryResult(
 
   /// The same without what a caller that may only execute the query must not learn, above all its
   /// token, id and session. It keeps the service, the TTL, the conditions on checks, and in `near`
-  /// whether the instances are sorted.
+  /// whether the instances are sorted, and whether by the address of the client.
   QueryResult forCaller() {
     ServiceQuery all = query.service();
-    String near = all.near().isEmpty() ? "" : QueryValidator.HIDDEN;
+    String near =
+        all.near().isEmpty() || all.near().equals("_ip") ? all.near() : QueryValidator.HIDDEN;
     var service =
         new ServiceQuery(
             all.service(),

@@ -1,24 +1,29 @@
-package org.consulkv.dns.forward;
+package org.consulkv.dns.answer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Objects;
-import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.DnsConfig;
+import java.util.SplittableRandom;
+import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.lookup.QueryExecutor;
 import org.consulkv.dns.lookup.Question;
+import org.consulkv.dns.lookup.Topic;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.ResponseBuilder;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.catalog.CatalogLookup;
+import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.Caller;
@@ -33,12 +38,12 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-class ServiceResponsesTest {
+class SharedAnswersTest {
   private final TestCatalog catalog =
       new TestCatalog().node("a", "10.0.0.1").instance("a", "web", 80);
   private long nanos;
-  private final ServiceResponses responses = new ServiceResponses(() -> nanos, () -> 64 << 20);
-  private DnsConfig dns = catalog.config().dns();
+  private final SharedAnswers responses = new SharedAnswers(() -> nanos, () -> 64 << 20);
+  private AgentConfig config = catalog.config();
   private int built;
   private int restores;
   private Runnable duringBuild = () -> {};
@@ -140,7 +145,7 @@ class ServiceResponsesTest {
 
   @Test
   void buildsALargeResponseAgainIfStaleAnswersAreNotAllowed() throws IOException {
-    dns = new TestCatalog("dns_config { allow_stale = false }").config().dns();
+    config = new TestCatalog("dns_config { allow_stale = false }").config();
     grow(0, 399);
     ask(1, Caller.SYSTEM);
     grow(400, 401);
@@ -182,17 +187,8 @@ class ServiceResponsesTest {
     Message message = Message.newQuery(Record.newRecord(Name.fromString(name), Type.A, DClass.IN));
     message.getHeader().setID(agent);
     DnsQuery query = DnsQuery.read(message.toWire(), false).orElseThrow();
-    Bytes sender = Bytes.owning(new byte[] {10, 0, 0, (byte) agent});
-    var asked =
-        new ForwardedQuestion(
-            Bytes.owning(message.toWire()),
-            false,
-            sender,
-            "agent" + agent,
-            "",
-            true,
-            "consul.",
-            dns);
+    Zone zone = Zone.of(config);
+    var builder = new ResponseBuilder(config.dns(), false);
     var change =
         catalog
             .server()
@@ -200,14 +196,16 @@ class ServiceResponsesTest {
             .read(Envelope.ofSystem(), new CatalogLookup.LastChange(), QueryOptions.STALE)
             .join();
     var request =
-        new ServiceResponses.Request(
-            asked.key(query),
+        new SharedAnswers.Request(
+            SharedAnswers.Key.of(query, builder, CatalogReader.class),
             "web",
             caller,
-            new Indexed<>(change.index(), change.value() + restores));
+            new Indexed<>(change.index(), change.value() + restores),
+            zone);
     Record record = Objects.requireNonNull(query.question());
     var question = new Question(record.getName(), Type.A, InetAddress.getLoopbackAddress());
-    var lookup = new Lookup(Zone.of(catalog.config()), QueryExecutor.NONE, TestCatalog.SERIAL);
+    var asked = new LookupRequest(zone, config.dns(), query, question, Topic.of(zone, question));
+    var lookup = new Lookup(zone, QueryExecutor.NONE, TestCatalog.SERIAL);
     var read =
         new CatalogLookup<>(reader ->
             responses.find(
@@ -216,14 +214,13 @@ class ServiceResponsesTest {
                 () -> {
                   built++;
                   duringBuild.run();
-                  return lookup
-                      .answer(reader, question)
-                      .map(answer -> new ResponseBuilder(dns, false).answer(query, record, answer));
+                  return asked.encode(
+                      query, lookup.answer(reader, question).orElseThrow(), builder);
                 }));
     var found =
         catalog.server().gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE).join();
-    Bytes response =
-        ServiceResponses.written(found.value().orElseThrow().response(), asked).message();
-    return new Message(response.shared());
+    ByteBuf out = Unpooled.buffer();
+    found.value().answer().response().write(out, agent, new SplittableRandom(1));
+    return new Message(ByteBufUtil.getBytes(out));
   }
 }

@@ -1,4 +1,4 @@
-package org.consulkv.dns.forward;
+package org.consulkv.dns.answer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.consulkv.dns.message.TokenProblem.RESTRICTED;

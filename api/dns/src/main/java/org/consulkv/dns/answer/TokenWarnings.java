@@ -1,4 +1,4 @@
-package org.consulkv.dns.forward;
+package org.consulkv.dns.answer;
 
 import java.time.Duration;
 import java.util.EnumMap;

@@ -1,0 +1,45 @@
+package org.consulkv.dns.answer;
+
+import java.time.Duration;
+import org.consulkv.config.DnsConfig;
+import org.consulkv.node.cache.Demand;
+import org.consulkv.node.cache.Demand.Level;
+import org.consulkv.server.engine.log.QueryOptions;
+
+/// Translates `allow_stale`, `max_stale`, `use_cache` and `cache_max_age` for the gateway and the
+/// cache, which apply them.
+public final class StalenessPolicy {
+  /// Leaves time for the last known answer before a resolver repeats its query.
+  private static final Duration TIMEOUT = Duration.ofMillis(800);
+
+  private StalenessPolicy() {}
+
+  private static Duration maxAge(DnsConfig config) {
+    Duration cached = config.cacheMaxAge();
+    return cached.isPositive() && cached.compareTo(config.maxStale()) < 0
+        ? cached
+        : config.maxStale();
+  }
+
+  static Demand ofService(DnsConfig config) {
+    Level stale = config.useCache() ? Level.CACHED : Level.FOLLOWED;
+    Level level = config.allowStale() ? stale : Level.LINEARIZABLE;
+    return new Demand(level, maxAge(config), true, TIMEOUT).forDns();
+  }
+
+  /// A server answers each time, so `cache_max_age` limits only last known answers.
+  static Demand ofLookup(DnsConfig config) {
+    Level level = config.allowStale() ? Level.STALE : Level.LINEARIZABLE;
+    return new Demand(
+        level, config.maxStale(), Duration.ZERO, maxAge(config), false, TIMEOUT, true);
+  }
+
+  public static QueryOptions options(DnsConfig config) {
+    if (!config.allowStale()) {
+      return QueryOptions.DEFAULT;
+    }
+    return config.allowsAnyAge()
+        ? QueryOptions.STALE
+        : QueryOptions.STALE.staleForAtMost(config.maxStale());
+  }
+}

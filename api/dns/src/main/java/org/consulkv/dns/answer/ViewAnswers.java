@@ -1,0 +1,157 @@
+package org.consulkv.dns.answer;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.consulkv.dns.lookup.Answer;
+import org.consulkv.dns.lookup.Lookup;
+import org.consulkv.dns.lookup.QueryExecutor;
+import org.consulkv.dns.lookup.Topic;
+import org.consulkv.dns.message.DnsQuery;
+import org.consulkv.dns.message.ResponseBuilder;
+import org.consulkv.node.cache.NoViewException;
+import org.consulkv.node.cache.ViewAnswer;
+import org.consulkv.node.cache.Views;
+import org.consulkv.node.router.CallOptions;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.discovery.catalog.InstanceSet;
+import org.consulkv.server.discovery.catalog.ServiceSubject;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.state.catalog.CatalogQueries.Health;
+import org.xbill.DNS.Name;
+
+/// Answers from the agent's cache, which asks servers as needed: all queries of a client agent, and
+/// those that a server cannot answer from its state.
+///
+/// Threading: thread-safe. Futures complete on threads that must not be blocked.
+///
+/// @param node the name of this agent
+/// @param serial returns the current serial number of the zone
+/// @param workers build large responses
+public record ViewAnswers(
+    Views views,
+    Cluster cluster,
+    String node,
+    SharedAnswers shared,
+    LongSupplier serial,
+    Executor workers) {
+  /// Answers a query about a service from its instances; at once if the agent follows them and has
+  /// built the response.
+  ///
+  /// @return empty if [#lookUp] must answer: the service has no view, or an instance has a name in
+  ///   the agent's domains as its address
+  public CompletableFuture<Optional<EncodedAnswer>> ofService(LookupRequest request, String token) {
+    Topic topic = request.topic();
+    var subject = new ServiceSubject(topic.service().orElseThrow());
+    return views
+        .get(subject, topic.datacenter(), token, StalenessPolicy.ofService(request.config()))
+        .thenCompose(found -> {
+          View<Health> view = found.value();
+          // Only through compression do the records of a shared response get each client's
+          // spelling.
+          DnsQuery general = request.query().general(request.config().compression());
+          return encode(
+              request,
+              general,
+              found,
+              view.rows().size(),
+              name ->
+                  new Lookup(
+                          request.zone().in(topic.datacenter()),
+                          QueryExecutor.NONE,
+                          serial.getAsLong())
+                      .answer(
+                          InstanceSet.of(view),
+                          view.position().permissions() != 0,
+                          request.question().of(name)));
+        })
+        .exceptionally(failure -> {
+          Throwable cause = AsyncErrors.cause(failure);
+          if (!(cause instanceof NoViewException || cause instanceof ApiException)) {
+            AsyncErrors.report(cause);
+          }
+          return Optional.empty();
+        });
+  }
+
+  /// Answers any query with a [RemoteLookup], or with its last known result.
+  ///
+  /// The cache tries each server once. If it has no result, a call of its own waits for a server as
+  /// any request does, and gets the reason of a refusal. The client's address is sent only in such
+  /// a call, so that all clients share one view. In an outage they all get the same order.
+  ///
+  /// @return empty for an address that the catalog does not contain
+  public CompletableFuture<Optional<EncodedAnswer>> lookUp(LookupRequest request, String token) {
+    long deadlineNanos = cluster.router().nanos() + RemoteLookup.TIMEOUT.toNanos();
+    return views
+        .get(
+            RemoteLookup.of(request, node, null),
+            request.topic().datacenter(),
+            token,
+            StalenessPolicy.ofLookup(request.config()))
+        .thenCompose(found -> {
+          LookupResult result = found.value().rows().getFirst();
+          return result.dependsOnAsker() && found.source() != ViewAnswer.Source.LAST_KNOWN
+              ? execute(request, token)
+              : encode(
+                  request,
+                  request.query().general(false),
+                  found,
+                  result.choiceCount(),
+                  _ -> toAnswer(request, result));
+        })
+        .exceptionallyCompose(failure ->
+            AsyncErrors.cause(failure) instanceof NoViewException
+                    && cluster.router().nanos() - deadlineNanos < 0
+                ? execute(request, token)
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<Optional<EncodedAnswer>> execute(LookupRequest request, String token) {
+    var options =
+        CallOptions.of(token, StalenessPolicy.options(request.config()))
+            .in(request.topic().datacenter());
+    var builder = new ResponseBuilder(request.config(), false);
+    return cluster
+        .execute(RemoteLookup.of(request, node, request.question().asker()), options)
+        .exceptionallyCompose(failure ->
+            RpcErrors.isUnknownDatacenter(failure)
+                ? CompletableFuture.completedFuture(LookupResult.NO_NAME)
+                : CompletableFuture.failedFuture(failure))
+        .thenApply(result ->
+            toAnswer(request, result)
+                .map(it -> request.encode(request.query().general(false), it, builder)));
+  }
+
+  private Optional<Answer> toAnswer(LookupRequest request, LookupResult result) {
+    return result.toAnswer(request.question().name(), request.zone().soa(serial.getAsLong()));
+  }
+
+  /// Builds a response once for each version of a view.
+  ///
+  /// @param answer gets the name as the general query spells it
+  private CompletableFuture<Optional<EncodedAnswer>> encode(
+      LookupRequest request,
+      DnsQuery general,
+      ViewAnswer<? extends View<?>> found,
+      int choices,
+      Function<Name, Optional<Answer>> answer) {
+    var builder =
+        new ResponseBuilder(request.config(), found.source() == ViewAnswer.Source.LAST_KNOWN);
+    Name name = Objects.requireNonNull(general.question()).getName();
+    Executor executor = choices > SharedAnswers.LARGE_CHOICES ? workers : Runnable::run;
+    return shared.find(
+        SharedAnswers.Key.of(general, builder, found.value().subject().getClass()),
+        found.value(),
+        () ->
+            CompletableFuture.supplyAsync(
+                () -> answer.apply(name).map(it -> request.encode(general, it, builder)),
+                executor));
+  }
+}
