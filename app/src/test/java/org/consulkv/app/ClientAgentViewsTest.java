@@ -174,6 +174,40 @@ class ClientAgentViewsTest {
   }
 
   @Test
+  void answersWithThePassingKeysOfAServer() {
+    for (String binding : List.of("public/up n1", "public/down n3", "hidden n2")) {
+      String target = "/v1/kv/app/" + binding.replace(" ", "?check=") + "/alive&token=" + ROOT;
+      assertThat(server.put(target, "x")).isEqualTo("200 true");
+    }
+    for (String read :
+        List.of(
+            "app/?recurse",
+            "app/?keys",
+            "app/public/?recurse",
+            "app/public/up?raw",
+            "app/public/down?",
+            "app/hidden?",
+            "none/?recurse",
+            "?keys")) {
+      for (String mode : List.of("index=1", "stale", "cached", "index=999&wait=1ms")) {
+        for (String token : List.of(ROOT, READER, "unknown")) {
+          String target = "kv/" + read + "&passing&" + mode;
+          assertThat(answer(client, target, token))
+              .as("%s with token %s", target, token)
+              .isEqualTo(answer(server, target, token));
+        }
+      }
+    }
+    assertThat(client.agent.views().size()).isGreaterThan(10);
+    String passing = "kv/app/?recurse&passing&";
+    var watcher = send(client, passing + "index=" + index(passing), READER);
+
+    register("n3", "passing");
+
+    assertThat(watcher.join().body()).contains("public/up", "public/down").doesNotContain("hidden");
+  }
+
+  @Test
   void showsAWriteThroughTheAgentToItsNextCachedRead() {
     for (int port = 1; port < 30; port++) {
       client.put(

@@ -286,11 +286,10 @@ class HealthThresholdTest {
     assertThat(http(agent, "kv/" + at + "/exempt/?recurse&passing")).isEmpty();
     assertThat(agent.consul("kv", "get", "-passing", "-recurse", at))
         .contains("/k4", "Hint: Too few checks pass");
-    CompletableFuture<String> afterDeletion = next(agent, "kv/" + at + "/k4?passing");
 
     assertThat(agent.answer("DELETE", "/v1/kv/" + at + "/k1?recurse", "")).startsWith("200");
-    assertThat(afterDeletion.join()).isEqualTo("4 below");
-    afterDeletion = next(agent, "kv/" + at + "/k4?passing");
+    assertThat(http(agent, "kv/" + at + "/k4?passing")).isEqualTo("4 below");
+    CompletableFuture<String> afterDeletion = next(agent, "kv/" + at + "/k4?passing");
     assertThat(agent.answer("DELETE", "/v1/kv/" + at + "/k2?recurse", "")).startsWith("200");
 
     assertThat(afterDeletion.join()).isEmpty();

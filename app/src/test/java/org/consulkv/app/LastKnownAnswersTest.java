@@ -158,6 +158,35 @@ class LastKnownAnswersTest {
   }
 
   @Test
+  void answersWithThePassingKeysAlsoAfterARestart() throws IOException {
+    String settings = "last_known { key_prefixes = [\"config/\"] }";
+    List<String> reads =
+        List.of(
+            "/v1/kv/config/?recurse&passing&stale",
+            "/v1/kv/config/?keys&passing&cached",
+            "/v1/kv/config/port?passing&stale");
+    try (TestAgent server = server("")) {
+      assertThat(server.put("/v1/kv/config/failing?check=n1/missing", "")).isEqualTo("200 true");
+      try (TestAgent client = client(server, settings)) {
+        reads.forEach(path -> Await.until(() -> client.get(path).startsWith("200")));
+        assertThat(client.get("/v1/kv/vault/?keys&stale")).contains("vault/key");
+        server.stop();
+
+        assertThat(reads)
+            .map(client::get)
+            .allMatch(body -> body.contains("config/port") && !body.contains("failing"));
+        assertThat(client.get("/v1/kv/vault/?keys&stale")).contains("vault/key");
+      }
+      try (TestAgent restarted = client(server, settings)) {
+        assertThat(reads)
+            .map(restarted::get)
+            .allMatch(body -> body.contains("config/port") && !body.contains("failing"));
+        assertThat(restarted.get("/v1/kv/config/?recurse&passing")).startsWith("500");
+      }
+    }
+  }
+
+  @Test
   void leavesOutALocalInstanceThatFailsOrWasDeregistered() throws Exception {
     try (TestAgent server = server("")) {
       try (TestAgent client = client(server, "")) {

@@ -63,7 +63,6 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.session.SessionRoutes;
 import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.http.status.StatusRoutes;
-import org.consulkv.http.stream.InstancePolls;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
@@ -88,7 +87,6 @@ import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.permission.TokenSource;
-import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -304,9 +302,8 @@ public final class HttpServer implements AutoCloseable {
     new AuthorizeRoutes(reading).addTo(routes);
     new EventRoutes(reading, agent.events()).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
-    var changes =
-        new InstancePolls(reading, agent.server().map(it -> it.capability(ViewHistory.class)));
-    new HealthRoutes(reading, changes, config.streaming()).addTo(routes);
+
+    new HealthRoutes(reading, config.streaming()).addTo(routes);
     new RegisterRoutes(config.datacenter()).addTo(routes);
     new CoordinateRoutes(reading, agent::datacenters).addTo(routes);
     new UiRoutes(reading, config.datacenter()).addTo(routes);

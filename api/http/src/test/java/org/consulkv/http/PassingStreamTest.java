@@ -56,6 +56,21 @@ class PassingStreamTest {
     }
   }
 
+  @Test
+  void reportsTheIndexThatTheStreamHasOfEachChangedKey() throws IOException {
+    try (StreamClient stream = stream(MANAGEMENT, "0")) {
+      assertThat(stream.nextState()).hasSize(3);
+      long written = api.index();
+
+      keys.send("PUT", "kv/p/plain", "other");
+      JsonNode put = stream.next("put");
+      keys.send("DELETE", "kv/p/plain", "");
+
+      assertThat(put.path("PrevIndex").asLong()).isEqualTo(written);
+      assertThat(stream.next("delete").path("PrevIndex")).isEqualTo(put.path("ModifyIndex"));
+    }
+  }
+
   private String positionOf(String token) throws IOException {
     try (StreamClient stream = stream(token, "0")) {
       JsonNode event = stream.next();

@@ -16,13 +16,7 @@ import org.junit.jupiter.api.Test;
 /// still gives correct answers, so no other test would notice that each client costs an evaluation.
 class SharedReadsTest {
   private static final Map<String, String> EXCEPTIONS =
-      Map.of(
-          "CatalogLookup",
-          "DNS never waits, and has a cache of its own",
-          "InstanceChanges",
-          "is shared nevertheless: all requests to an agent use one ViewHistory",
-          "PassingChanges",
-          "is shared nevertheless: all requests to an agent use one PassingSets");
+      Map.of("CatalogLookup", "DNS never waits, and has a cache of its own");
 
   @Test
   void readsAreComparedByValue() {

@@ -56,6 +56,9 @@ final class ViewEncoding {
   private static final int KEY = 2;
   private static final int PREFIX = 3;
 
+  /// Added to [#KEY] or [#PREFIX].
+  private static final int PASSING = 2;
+
   /// Longer messages would delay the other calls on their connection for too long.
   static final int MAX_BYTES = 16 << 20;
 
@@ -178,8 +181,8 @@ final class ViewEncoding {
   private static ViewQuery toQuery(ViewChanges<?> read) {
     return switch (read.subject()) {
       case ServiceSubject(String name) -> toQuery(SERVICE, Bytes.utf8(name), read);
-      case KeySubject(Key key, boolean isPrefix) ->
-          toQuery(isPrefix ? PREFIX : KEY, key.encoded(), read);
+      case KeySubject(Key key, boolean isPrefix, boolean onlyPassing) ->
+          toQuery((isPrefix ? PREFIX : KEY) + (onlyPassing ? PASSING : 0), key.encoded(), read);
       default -> throw new IllegalArgumentException("subject has no encoding: " + read.subject());
     };
   }
@@ -193,6 +196,8 @@ final class ViewEncoding {
         switch (query.kind()) {
           case SERVICE -> new ServiceSubject(query.name().toUtf8());
           case KEY, PREFIX -> new KeySubject(new Key(query.name()), query.kind() == PREFIX);
+          case KEY + PASSING, PREFIX + PASSING ->
+              new KeySubject(new Key(query.name()), query.kind() == PREFIX + PASSING, true);
           default -> throw new IllegalArgumentException("unknown kind of view: " + query.kind());
         };
     return new ViewChanges<>(subject, query.position(), query.digest(), query.maxBytes());
@@ -254,7 +259,9 @@ final class ViewEncoding {
               ? encode(
                   instance,
                   view.subject().id(row),
-                  !complete && view.existedAt(base, row) ? base.index() : -1)
+                  !complete && view.revisionAt(base, view.subject().id(row)).isPresent()
+                      ? base.index()
+                      : -1)
               : KvCodec.KV_ENTRY.toBytes((KvEntry) row));
       length += rows.getLast().length();
       if (length > Math.min(maxBytes, MAX_BYTES)) {

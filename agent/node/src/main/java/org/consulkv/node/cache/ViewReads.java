@@ -94,7 +94,7 @@ public final class ViewReads {
   ///
   /// @param read must have a subject
   /// @param datacenter empty for this one
-  /// @param options only the index, the wait and the size count
+  /// @param options only the indexes, the wait and the size count
   public <E, T, R> void read(
       ViewRead<E, T> read,
       String datacenter,
@@ -116,10 +116,10 @@ public final class ViewReads {
   }
 
   private static <E, T, R> R encode(
-      ViewRead<E, T> read, ResultEncoder<T, R> encoder, View<E> view, Snapshot meter) {
+      ViewRead<E, T> read, ResultEncoder<T, R> encoder, View<E> view, Snapshot meter, Views views) {
     meter.visit(2L * view.rows().size());
-    boolean filtered = view.head().hidesRows() && encoder.reportsRemoval();
-    R response = encoder.encode(read.select(view, meter), filtered);
+    boolean filtered = read.isFiltered(view) && encoder.reportsRemoval();
+    R response = encoder.encode(read.select(view, meter, views.selections), filtered);
     R marked = read.isBelowThreshold(view) ? encoder.belowThreshold(response) : response;
     if (marked instanceof QueryEvaluator.Measured result) {
       result.refersTo(ViewCopy.memoryOf(view));
@@ -132,12 +132,16 @@ public final class ViewReads {
   /// @param from has the timeline and the permissions with which the wait has begun
   /// @param needsLeader whether it ends with any loss of the subscription, and not only with a
   ///   refusal
+  /// @param seen the head of the view that its readers have, if a greater index alone must not wake
+  ///   them; see [Subject#sharesIndex]
   private record Query<E, T, R>(
+      Views views,
       Subscription<E> subscription,
       ViewRead<E, T> read,
       ResultEncoder<T, R> encoder,
       Position from,
-      boolean needsLeader)
+      boolean needsLeader,
+      View.@Nullable Head seen)
       implements BlockingQuery<R> {
     @Override
     public Indexed<R> evaluate(Snapshot meter, WatchSet watches) {
@@ -150,7 +154,13 @@ public final class ViewReads {
       if (!view.position().continues(from)) {
         throw new Interruption(false);
       }
-      return new Indexed<>(view.index(), encode(read, encoder, view, meter));
+      long index =
+          seen != null
+                  && seen.digest() == view.head().digest()
+                  && seen.belowThreshold() == view.head().belowThreshold()
+              ? seen.position().index()
+              : read.blockingIndex(view);
+      return new Indexed<>(index, encode(read, encoder, view, meter, views));
     }
   }
 
@@ -229,8 +239,10 @@ public final class ViewReads {
           throw NoViewException.outage("no server answers");
         }
         View<E> view = found.value();
+        if (view.index() < options.minIndex()) {
+          throw NoViewException.refused("the reader has seen a later state");
+        }
         if (blocks
-            && !read.isOutdatedBy(view)
             && !(view.index() < options.index() && options.index() < view.head().restoreIndex())) {
           park(subscription, found);
         } else {
@@ -258,7 +270,7 @@ public final class ViewReads {
             if (kept == null) {
               throw new Interruption(true);
             }
-            return new Indexed<>(index, encode(read, encoder, kept, meter));
+            return new Indexed<>(index, encode(read, encoder, kept, meter, views));
           };
       List<Object> key = List.of(read, encoder, view.position(), index);
       Object version = view.version();
@@ -285,14 +297,24 @@ public final class ViewReads {
     }
 
     private void park(Subscription<E> subscription, ViewAnswer<View<E>> found) {
-      boolean isNewer = found.value().index() > options.index();
+      View<E> view = found.value();
+      boolean isNewer = read.blockingIndex(view) > options.index();
       if (isNewer && (found.source() == Source.LAST_KNOWN || !subscription.state().isLive())) {
         answerNow(found);
         return;
       }
-      Position at = found.value().position();
+      Position at = view.position();
       var from = new Position(at.timeline(), at.permissions(), 1, at.thresholdPercent());
-      var waiting = new Query<>(subscription, read, encoder, from, !views.outlastsServers(demand));
+      boolean hasSeen = view.subject().sharesIndex() && !isNewer && at.index() == options.index();
+      var waiting =
+          new Query<>(
+              views,
+              subscription,
+              read,
+              encoder,
+              from,
+              !views.outlastsServers(demand),
+              hasSeen ? view.head() : null);
       boolean isPrompt = demand.level() != Demand.Level.CACHED;
       subscription.addWaiters(1, isPrompt);
       Timers.Scheduled timer =

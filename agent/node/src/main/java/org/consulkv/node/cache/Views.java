@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.ResolveToken;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +77,9 @@ public final class Views implements AutoCloseable {
   private volatile boolean closed;
   final Invalidation invalidation = new Invalidation();
 
+  /// The instances that streams have selected from views.
+  final ViewHistory selections;
+
   /// @param datacenter empty for this one
   record Key(Subject<?> subject, String datacenter, Bytes tokenHash) {}
 
@@ -86,7 +91,9 @@ public final class Views implements AutoCloseable {
     this.context = context;
     this.policy = policy;
     this.overlay = overlay;
-    memory = new ViewMemory(context.limitBytes());
+    LongSupplier historyBytes = () -> context.limitBytes().getAsLong() / 32;
+    selections = new ViewHistory(historyBytes);
+    memory = new ViewMemory(() -> context.limitBytes().getAsLong() - historyBytes.getAsLong());
     outages = new OutageLog(context.counters().apply(CounterMetric.LAST_KNOWN_ANSWERS));
     context.cluster().add(ViewEncoding.OPERATIONS);
     context.cluster().observe(this::replied);

@@ -59,6 +59,7 @@ class InvalidationTest {
         WEB,
         new KeySubject(Key.of("app/a"), false),
         new KeySubject(Key.of("app/"), true),
+        new KeySubject(Key.of("app/"), true, true),
         new InstanceLookup("web", HealthReads.Target.CONNECT, ""),
         new CatalogReads.Services(),
         new Datacenters());

@@ -125,6 +125,8 @@ class SavedViewsTest {
         List.of(
             WEB,
             key("config/", true),
+            new KeySubject(Key.of("config/"), true, true),
+            new KeySubject(Key.of("config/other"), false, true),
             new InstanceLookup("web", HealthReads.Target.DIRECT, "n1"),
             new CatalogReads.Services(),
             new CatalogReads.SelectedServices(Map.of(), "ServicePort == 80"),
@@ -155,7 +157,11 @@ class SavedViewsTest {
   void savesKeysOnlyWhileTheirPrefixIsListed() throws IOException {
     var run = new Run("id", "config/app/");
     KeySubject listed = key("config/app/port", false);
-    Stream.of(listed, key("config/", true), key("vault/key", false))
+    Stream.of(
+            listed,
+            key("config/", true),
+            new KeySubject(Key.of("config/"), true, true),
+            key("vault/key", false))
         .forEach(subject -> assertThat(run.read(subject)).isCompleted());
 
     assertThat(run.save()).doesNotContain("parent-value", "other-value");

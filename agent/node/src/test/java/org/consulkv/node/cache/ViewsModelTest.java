@@ -38,6 +38,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.health.KeyHealthReader;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
@@ -59,7 +60,9 @@ class ViewsModelTest {
           new ServiceSubject("DB"),
           new KeySubject(Key.of("a/"), true),
           new KeySubject(Key.of("a/b"), true),
-          new KeySubject(Key.of("a/b1"), false));
+          new KeySubject(Key.of("a/b1"), false),
+          new KeySubject(Key.of("a/"), true, true),
+          new KeySubject(Key.of("a/b1"), false, true));
 
   /// The policies, each with the names of the nodes and keys that it may read.
   private static final Map<String, Predicate<String>> RULES =
@@ -185,7 +188,8 @@ class ViewsModelTest {
 
     private Command keyChange() {
       String key = gen.oneOf("a/b1", "a/b2", "a/c", "a/", "b");
-      return switch (gen.below(10)) {
+      return switch (gen.below(13)) {
+        case 10, 11, 12 -> Writes.bind(key, "n" + gen.below(3), "check-i" + gen.below(3));
         case 0, 1 -> new KvCommand.Delete(Key.of(key));
         case 2 -> new KvCommand.DeleteTree(Key.of(gen.oneOf("", "a", "a/b")));
         case 3 -> new KvCommand.ReapTombstones(servers.states.getLast().index() - gen.below(9));
@@ -310,7 +314,11 @@ class ViewsModelTest {
       if (before.index() == 0 || wasDenied.contains(key)) {
         return;
       }
-      if (now.timeline() == before.timeline() && now.index() < before.index()) {
+      // As on a server, the index of passing keys depends on whether the token may read checked
+      // ones.
+      boolean mayFall =
+          ((Subject<?>) key.getFirst()).sharesIndex() && now.permissions() != before.permissions();
+      if (now.timeline() == before.timeline() && now.index() < before.index() && !mayFall) {
         problems.add("went back from " + before + " to " + now);
       } else if (now.timeline() != before.timeline() && resets.get() == 0) {
         problems.add("did not report the reset from " + before + " to " + now);
@@ -325,13 +333,15 @@ class ViewsModelTest {
       Policy policy =
           AclQueries.policy(state, WatchSet.NONE, Writes.id(token)).value().orElseThrow();
       Predicate<String> readable = Objects.requireNonNull(RULES.get(policy.rules()));
-      if (subject instanceof KeySubject(Key key, boolean isPrefix)) {
+      if (subject instanceof KeySubject(Key key, boolean isPrefix, boolean onlyPassing)) {
+        KeyHealthReader health = KeyHealthReader.of(state, WatchSet.NONE);
         return !isPrefix && !readable.test(key.encoded().toUtf8())
             ? Optional.empty()
             : Optional.of(
                 state.rows(KvTable.TABLE).toList().stream()
                     .filter(entry -> entry.key().encoded().startsWith(key.encoded()))
                     .filter(entry -> readable.test(entry.key().encoded().toUtf8()))
+                    .filter(entry -> !onlyPassing || health.health(entry.key()).isPassing())
                     .toList());
       }
       List<Health> all =

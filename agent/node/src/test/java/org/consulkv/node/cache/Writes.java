@@ -1,5 +1,6 @@
 package org.consulkv.node.cache;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,12 @@ final class Writes {
 
   static Command put(String key, String value) {
     return new KvCommand.Set(Key.of(key), Bytes.utf8(value), 0);
+  }
+
+  /// Lets a key name one check.
+  static Command bind(String key, String node, String check) {
+    return new ExtendedKvCommand.Bind(
+        Key.of(key), new Binding(List.of(new Binding.CheckRef(node, check)), null, Duration.ZERO));
   }
 
   static Node node(String name, String address) {

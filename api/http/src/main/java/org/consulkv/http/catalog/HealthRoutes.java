@@ -19,7 +19,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.http.stream.InstancePolls;
+import org.consulkv.http.stream.RowPolls;
 import org.consulkv.server.cluster.condition.ThresholdReport;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogReads;
@@ -91,13 +91,13 @@ public final class HealthRoutes {
       };
 
   private final ReadHandler reading;
-  private final InstancePolls changes;
+
   private final boolean streaming;
 
   /// @param streaming whether to return the headers of Consul's streaming backend where Consul uses
   ///   it
-  public HealthRoutes(ReadHandler reading, InstancePolls changes, boolean streaming) {
-    this.changes = changes;
+  public HealthRoutes(ReadHandler reading, boolean streaming) {
+
     this.reading = reading;
     this.streaming = streaming;
   }
@@ -242,7 +242,7 @@ public final class HealthRoutes {
                 : detailed.unfiltered(CatalogSelectors.HEALTH),
             addresses(request));
     if (request.query().has(Parameter.CHANGES)) {
-      changes.answer(request, options, read);
+      RowPolls.ofService(reading, request, options, read);
       return;
     }
     if (detailed != null) {

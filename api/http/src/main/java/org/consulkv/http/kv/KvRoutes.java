@@ -17,6 +17,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;
+import org.consulkv.http.stream.RowPolls;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
@@ -73,7 +74,7 @@ public final class KvRoutes {
     List.of(
             routes
                 .preferred("/v1/kv/{key}")
-                .with(Route.Trait.VIEWED)
+                .with(Route.Trait.VIEWED, Route.Trait.CACHED_AND_REFRESHED)
                 .onBlockingGet(Guard.LEFT_TO_OPERATION, this::get)
                 .describe(
                     "readKey",
@@ -198,32 +199,29 @@ public final class KvRoutes {
     ReadOptions options = reading.options(request);
     Key key = new Key(request.rest());
     QueryString query = request.query();
+    boolean passing = KvParameters.passing(query);
+    if (passing) { // as in Consul, `?cached` has no effect on other reads of keys
+      options = reading.cached(request, options, key);
+    }
     if (query.isEmpty()) {
       reading.answer(request, options, new KvReads.Get(key), KvFormats.ENTRY);
+    } else if (ChangeFeeds.isPoll(request) && passing) {
+      RowPolls.ofPassingKeys(reading, request, options);
     } else if (ChangeFeeds.isPoll(request)) {
-      changes.answer(request, options, KvParameters.passing(query));
+      changes.answer(request, options);
     } else if (query.has(Parameter.KEYS) || query.has(Parameter.RECURSE)) {
       list(request, options, key);
     } else if (query.has(Parameter.DETAILS)) {
       KvParameters.refuseConflict(query, Parameter.DETAILS, Parameter.RAW, Parameter.AT);
       reading.answer(
-          request,
-          options,
-          new KvReads.GetDetails(key, KvParameters.passing(query)),
-          new KvFormats.Page(true));
-    } else if (KvParameters.passing(query)) {
-      reading.answer(
-          request,
-          options,
-          new KvReads.GetPassing(key),
-          query.has(Parameter.RAW) ? KvFormats.RAW : KvFormats.ENTRY);
+          request, options, new KvReads.GetDetails(key, passing), new KvFormats.Page(true));
     } else {
       reading.answer(
           request,
           options,
           query.has(Parameter.AT)
               ? new KvReads.GetPast(key, KvParameters.point(query, clock))
-              : new KvReads.Get(key),
+              : new KvReads.Get(key, passing),
           query.has(Parameter.RAW) ? KvFormats.RAW : KvFormats.ENTRY);
     }
   }

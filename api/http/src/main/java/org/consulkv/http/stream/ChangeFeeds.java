@@ -7,13 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 import org.consulkv.server.keyvalue.kv.ChangeSet;
-import org.consulkv.server.keyvalue.kv.PassingChanges;
-import org.consulkv.server.keyvalue.kv.PassingSets;
-import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 
 /// Answers the polls of streams of changes on a server.
@@ -26,8 +22,6 @@ public final class ChangeFeeds {
 
   private final Map<FeedKey, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
-  private final PassingSets passingSets = new PassingSets(HeapShare.PASSING_SETS::bytes);
-
   public ChangeFeeds(ReadHandler reading) {
     this.reading = reading;
   }
@@ -38,24 +32,13 @@ public final class ChangeFeeds {
   }
 
   /// Answers a poll, now or after the next change.
-  ///
-  /// @param passing whether the stream has only the keys whose checks pass
-  public void answer(ApiRequest request, ReadOptions options, boolean passing) {
-
-    ChangeId after = ChangeId.parse(request.query().first(ChangePoll.AFTER), ChangePoll.AFTER);
+  public void answer(ApiRequest request, ReadOptions options) {
+    ChangeId after = ChangePoll.positionOf(request);
     // Even for a stale read, a server that is behind the client has to catch up first.
     QueryOptions query = options.query(ReadHandler.queryBytes(request)).staleFrom(after.index());
-    Duration wait = Duration.ofNanos(options.blocks() ? reading.waitNanos(options.maxWait()) : 0);
-    if (passing) {
-      reading.answer(
-          request,
-          options,
-          options.blocks() ? query.blocking(PassingChanges.UNCHANGED, wait) : query,
-          new PassingChanges(new Key(request.rest()), after.scope(), passingSets),
-          new PassingFormat(ChangePoll.formatOf(request)));
-      return;
-    }
-    new ChangePoll(this, request, after, !options.blocks()).start(request.admitted(), query, wait);
+    boolean waits = options.blocks() && !request.query().has(RowPolls.AT_ONCE);
+    Duration wait = Duration.ofNanos(waits ? reading.waitNanos(options.maxWait()) : 0);
+    new ChangePoll(this, request, after, !waits).start(request.admitted(), query, wait);
   }
 
   /// Adds a poll that has these changes to the feed of its audience.

@@ -75,6 +75,10 @@ final class ChangePoll implements PendingResponse, Reader<Boolean> {
             : null;
   }
 
+  static ChangeId positionOf(ApiRequest poll) {
+    return ChangeId.parse(poll.query().first(AFTER), AFTER);
+  }
+
   static EventFormat formatOf(ApiRequest poll) {
     return poll.query().first(FORMAT).equals(EventFormat.SSE.name())
         ? EventFormat.SSE

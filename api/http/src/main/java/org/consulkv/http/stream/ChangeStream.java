@@ -9,7 +9,7 @@ import org.consulkv.http.schema.Parameter;
 import org.consulkv.server.keyvalue.kv.ChangeId;
 
 /// A stream of the changes below a key prefix, or of a service. Its polls are answered with encoded
-/// events ([ChangePoll], [InstancePolls]).
+/// events ([ChangePoll], [RowPolls]).
 ///
 /// Threading: confined to the connection's event loop.
 final class ChangeStream extends EventStream {
@@ -24,12 +24,12 @@ final class ChangeStream extends EventStream {
   private static final List<String> OTHER_RESULTS =
       List.of("keys", "at", "limit", "cursor", "count", "depth", "filter");
 
-  private final boolean ofService;
+  private final boolean mayUseView;
   private boolean wasCostly;
 
   ChangeStream(ApiRequest request, EventFormat format) {
     super(request, format);
-    ofService = isOfService(request);
+    mayUseView = isOfService(request) || request.query().has(Parameter.PASSING_KEY);
     String header = request.header(LAST_EVENT_ID);
     String index = request.query().first(Parameter.INDEX);
     position =
@@ -56,8 +56,8 @@ final class ChangeStream extends EventStream {
   /// The value of `index` does not matter: it marks the poll as a blocking query.
   @Override
   String parameters(boolean blocks) {
-    return (blocks || ofService ? "index=1&" : "")
-        + (ofService && !blocks ? InstancePolls.AT_ONCE + "&" : "")
+    return (blocks || mayUseView ? "index=1&" : "")
+        + (mayUseView && !blocks ? RowPolls.AT_ONCE + "&" : "")
         + (ChangePoll.AFTER + "=" + position + "&")
         + (ChangePoll.FORMAT + "=" + format.name() + "&")
         + request.query().rawWithout(REPLACED);
@@ -67,7 +67,7 @@ final class ChangeStream extends EventStream {
   /// so the pause of large blocking queries does not apply.
   @Override
   boolean pausesAfterChanges() {
-    return ofService ? wasCostly : request.query().has(Parameter.PASSING_KEY);
+    return wasCostly;
   }
 
   @Override

@@ -7,7 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
+import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.server.format.json.Json;
+import org.consulkv.server.keyvalue.kv.ChangeId;
 
 /// How the events of a stream are framed. In both formats, an event is a JSON object on one line.
 enum EventFormat {
@@ -88,6 +90,34 @@ enum EventFormat {
     fields.write(json);
     json.writeEndObject();
     json.writeRaw(suffix());
+  }
+
+  /// Writes `reset`, a `put` for each row, and `sync`. A client that resumes from any event but the
+  /// last gets another reset.
+  ///
+  /// @param beforeSync writes further events
+  <E> void writeReset(
+      JsonGenerator json,
+      ChangeId end,
+      Iterable<E> rows,
+      ResponseFormat.JsonWriter<E> row,
+      Json.Content beforeSync)
+      throws IOException {
+    String incomplete = ChangeId.INCOMPLETE.text();
+    Json.Content index = fields -> fields.writeNumberField("Index", end.index());
+    write(json, "reset", incomplete, index);
+    for (E one : rows) {
+      write(
+          json,
+          "put",
+          incomplete,
+          fields -> {
+            index.write(fields);
+            row.write(fields, one);
+          });
+    }
+    beforeSync.write(json);
+    write(json, "sync", end.text(), index);
   }
 
   byte[] heartbeat(String id) {

@@ -53,10 +53,6 @@ public enum HeapShare {
   /// Encoded responses to reads, with their queries.
   RESPONSES(Scope.AGENT, 64, 64, 64),
 
-  /// The names of the keys that were sent to streams of passing keys; on a client agent, those of
-  /// the instances that were sent to streams of services.
-  PASSING_SETS(Scope.AGENT, 256, 256, 32),
-
   /// The cache of reads: all views of a client agent, and those of other datacenters on a server.
   CACHE(Scope.AGENT, 128, 8),
   /// The ids of the rows of the views that a server sends, and of their recent changes.

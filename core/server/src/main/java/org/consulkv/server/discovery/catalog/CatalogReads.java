@@ -20,6 +20,7 @@ import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.view.ResultSubject.CachedRead;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.Indexed;
@@ -189,11 +190,16 @@ public final class CatalogReads {
     }
 
     @Override
-    public List<Instance> select(View<Health> view, Snapshot meter) {
+    public List<Instance> select(View<Health> view, Snapshot meter, ViewHistory history) {
       return select(
           view.rows().stream().map(one -> new Instance(one.node(), one.service())).toList(),
           options.unsorted(),
           meter);
+    }
+
+    @Override
+    public boolean isBelowThreshold(View<Health> view) {
+      return false;
     }
 
     private List<Instance> select(

@@ -12,6 +12,7 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -142,7 +143,7 @@ public final class HealthReads {
     }
 
     @Override
-    public List<Health> select(View<Health> view, Snapshot meter) {
+    public List<Health> select(View<Health> view, Snapshot meter, ViewHistory history) {
       return select(InstanceSet.of(view), options.unsorted(), Authorizer.UNRESTRICTED, meter);
     }
 

@@ -6,22 +6,16 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consulkv.base.digest.Sha256;
-import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.ReadContext;
-import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.ChangeRead;
 import org.consulkv.server.engine.view.Changes;
-import org.consulkv.server.engine.view.CurrentView;
 import org.consulkv.server.engine.view.Position;
-import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.server.engine.view.ViewHistory;
-import org.consulkv.server.engine.view.ViewRead;
-import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 
@@ -32,69 +26,27 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 ///
 /// @param selection without `near`
 /// @param index that of the stream's position
-/// @param scope the [Difference#scope] of that position
-public record InstanceChanges(
-    HealthReads.Instances selection, long index, String scope, ViewHistory history)
-    implements ViewRead<Health, InstanceChanges.Difference> {
-
-  /// The result.
-  ///
-  /// @param scope a hash of everything besides the index that determines the instances: the
-  ///   timeline, the permissions, the selection and the verdict of the threshold
-  /// @param isReset whether the stream must forget its instances, and `changed` has all
-  /// @param examined the number of instances of the service, on which the cost of a change depends
-  public record Difference(
-      long index,
-      String scope,
-      boolean isReset,
-      boolean belowThreshold,
-      List<InstanceName> removed,
-      List<Health> changed,
-      int examined) {
-    public int size() {
-      return removed.size() + changed.size();
-    }
-  }
+/// @param scope that of this position: a hash of everything besides the index that determines the
+///   instances, which is the timeline, the permissions, the selection and the threshold's verdict
+public record InstanceChanges(HealthReads.Instances selection, long index, String scope)
+    implements ChangeRead<Health> {
+  /// Each change visits all instances of the service. From this number on, its streams pause.
+  private static final int LARGE_SERVICE = 1000;
 
   @Override
-  public Optional<Subject<Health>> subject() {
-    return Optional.of(service());
-  }
-
-  private ServiceSubject service() {
+  public ServiceSubject rows() {
     return new ServiceSubject(selection.service());
   }
 
+  /// Another scope ends every wait, because its index means nothing.
   @Override
-  public Permission permission(Context context) {
-    return service().permission(context);
+  public long blockingIndex(View<Health> all) {
+    return scope.equals(HexFormat.of().toHexDigits(scopeOf(all))) ? all.index() : Long.MAX_VALUE;
   }
 
+  /// The ids of removed instances are those of [InstanceName#decode].
   @Override
-  public ResultFilter<Difference> filter() {
-    return ResultFilter.whileReading(service()::mayReadAll);
-  }
-
-  /// A reset ends every wait, because the index of another scope means nothing.
-  @Override
-  public Indexed<Difference> evaluate(ReadContext context) {
-    View<Health> all = new CurrentView<>(service()).evaluate(context).value();
-    Difference difference = select(all, context.snapshot());
-    return new Indexed<>(difference.isReset ? Long.MAX_VALUE : difference.index, difference);
-  }
-
-  @Override
-  public boolean acceptsLastKnown() {
-    return false;
-  }
-
-  @Override
-  public boolean isOutdatedBy(View<Health> all) {
-    return !scope.equals(HexFormat.of().toHexDigits(scopeOf(all)));
-  }
-
-  @Override
-  public Difference select(View<Health> all, Snapshot meter) {
+  public Difference<Health> select(View<Health> all, Snapshot meter, ViewHistory history) {
     long hash = scopeOf(all);
     String current = HexFormat.of().toHexDigits(hash);
     View<Health> selected =
@@ -108,25 +60,20 @@ public record InstanceChanges(
               new Position(all.position().timeline(), hash, Math.min(index, selected.index())));
     }
     Changes<Health> changes = known.orElseGet(() -> new Changes<>(selected.rows(), List.of()));
-    return new Difference(
+    return new Difference<>(
         end,
         current,
         known.isEmpty(),
-        isBelowThreshold(all),
-        changes.removed().stream().map(InstanceName::decode).toList(),
-        selection.addresses().health(changes.changed()),
-        all.rows().size());
+        known.isEmpty() && selection.isBelowThreshold(all) ? Optional.of(true) : Optional.empty(),
+        new Changes<>(selection.addresses().health(changes.changed()), changes.removed()),
+        Map.of(),
+        all.rows().size() >= LARGE_SERVICE);
   }
 
   private List<Health> selected(View<Health> all, Snapshot meter) {
     List<Health> tagged = CatalogReads.tagged(meter, all.rows(), Health::service, selection.tags());
     List<Health> matching = selection.options().of(meter, tagged, Health::node);
     return InstanceSet.of(all).with(matching).admittedBy(selection.health()).instances();
-  }
-
-  @Override
-  public boolean isBelowThreshold(View<Health> all) {
-    return selection.isBelowThreshold(all);
   }
 
   /// The hash is cryptographic, because it selects a history: callers must not be able to choose
@@ -138,8 +85,8 @@ public record InstanceChanges(
         Stream.of(
             position.timeline(),
             position.permissions(),
-            isBelowThreshold(all) ? position.thresholdPercent() : 0,
-            service().name(),
+            selection.isBelowThreshold(all) ? position.thresholdPercent() : 0,
+            rows().name(),
             selection.health(),
             selection.options().filter(),
             selection.addresses().reader(),

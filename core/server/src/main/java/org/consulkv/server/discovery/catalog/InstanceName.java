@@ -22,7 +22,8 @@ public record InstanceName(String node, String serviceId) {
     return Bytes.owning(id.array());
   }
 
-  static InstanceName decode(Bytes encoded) {
+  /// The reverse of [#encode].
+  public static InstanceName decode(Bytes encoded) {
     byte[] id = encoded.shared();
     int end = id.length - 2 * Integer.BYTES;
     ByteBuffer lengths = ByteBuffer.wrap(id).position(end);

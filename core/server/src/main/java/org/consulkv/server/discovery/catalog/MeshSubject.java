@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.server.engine.operation.Context;
+import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.configentry.GatewayQueries;
 import org.consulkv.state.radix.WatchSet;
@@ -26,14 +26,15 @@ public record MeshSubject(String name) implements RowSubject<Health> {
   }
 
   @Override
-  public Indexed<Boolean> head(Snapshot snapshot, WatchSet watches) {
-    return GatewayQueries.meshHealth(snapshot, watches, name).map(all -> !all.isEmpty());
+  public Indexed<Boolean> head(ReadContext context) {
+    return GatewayQueries.meshHealth(context.snapshot(), context.watches(), name)
+        .map(all -> !all.isEmpty());
   }
 
   @Override
-  public List<Health> rows(Snapshot snapshot) {
+  public List<Health> rows(ReadContext context) {
     Map<Bytes, Health> sorted = new TreeMap<>();
-    GatewayQueries.meshHealth(snapshot, WatchSet.NONE, name)
+    GatewayQueries.meshHealth(context.snapshot(), WatchSet.NONE, name)
         .value()
         .forEach(instance -> sorted.put(id(instance), instance));
     return List.copyOf(sorted.values());

@@ -14,7 +14,6 @@ import org.consulkv.server.engine.view.RowSubject;
 import org.consulkv.state.Index;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.RowHasher;
-import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
@@ -35,13 +34,13 @@ public record ServiceSubject(String name) implements RowSubject<Health>, Instanc
   }
 
   @Override
-  public Indexed<Boolean> head(Snapshot snapshot, WatchSet watches) {
-    return CatalogQueries.serviceExists(snapshot, watches, name);
+  public Indexed<Boolean> head(ReadContext context) {
+    return CatalogQueries.serviceExists(context.snapshot(), context.watches(), name);
   }
 
   @Override
-  public List<Health> rows(Snapshot snapshot) {
-    return CatalogQueries.health(snapshot, WatchSet.NONE, name).value();
+  public List<Health> rows(ReadContext context) {
+    return CatalogQueries.health(context.snapshot(), WatchSet.NONE, name).value();
   }
 
   @Override

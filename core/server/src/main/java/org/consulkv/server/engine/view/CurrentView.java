@@ -1,10 +1,6 @@
 package org.consulkv.server.engine.view;
 
-import java.util.Optional;
-import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.operation.ReadContext;
-import org.consulkv.server.engine.permission.Permission;
-import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 
@@ -12,25 +8,16 @@ import org.consulkv.state.Snapshot;
 ///
 /// @param awaitsRows whether a blocking query keeps waiting while the view is empty. The index of
 ///   an empty view grows with unrelated writes
-public record CurrentView<E>(RowSubject<E> of, boolean awaitsRows) implements ViewRead<E, View<E>> {
-  public CurrentView(RowSubject<E> of) {
-    this(of, false);
-  }
-
-  @Override
-  public void validate() {
-    of.validate();
-  }
-
-  @Override
-  public Permission permission(Context context) {
-    return of.permission(context);
+public record CurrentView<E>(RowSubject<E> rows, boolean awaitsRows)
+    implements RowRead<E, View<E>> {
+  public CurrentView(RowSubject<E> rows) {
+    this(rows, false);
   }
 
   @Override
   public Indexed<View<E>> evaluate(ReadContext context) {
 
-    View<E> view = context.capability(ViewHistory.class).view(of, context);
+    View<E> view = context.capability(ViewHistory.class).view(rows, context, View.MAX_ROWS);
     if (view.head().hidesRows()) {
       context.reportHidden();
     }
@@ -40,17 +27,7 @@ public record CurrentView<E>(RowSubject<E> of, boolean awaitsRows) implements Vi
   }
 
   @Override
-  public ResultFilter<View<E>> filter() {
-    return ResultFilter.whileReading(of::mayReadAll);
-  }
-
-  @Override
-  public Optional<Subject<E>> subject() {
-    return Optional.of(of);
-  }
-
-  @Override
-  public View<E> select(View<E> view, Snapshot meter) {
+  public View<E> select(View<E> view, Snapshot meter, ViewHistory history) {
     return view;
   }
 }

@@ -5,7 +5,7 @@ package org.consulkv.server.engine.view;
 /// @param timeline the id of the [Timeline]
 /// @param permissions a hash of the rules that selected the rows; 0 if they hide nothing
 /// @param index as from [RowSubject#head]
-/// @param thresholdPercent the health threshold of the server, which a restart can change
+/// @param thresholdPercent see [RowSubject#thresholdPercent]; a restart of the server can change it
 public record Position(long timeline, long permissions, long index, int thresholdPercent) {
   /// The position of a subscriber that has no view.
   public static final Position NONE = new Position(0, 0, 0);

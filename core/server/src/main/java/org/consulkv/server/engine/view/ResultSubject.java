@@ -37,7 +37,7 @@ public non-sealed interface ResultSubject<R, E> extends Subject<E> {
     }
 
     @Override
-    default T select(View<T> view, Snapshot meter) {
+    default T select(View<T> view, Snapshot meter, ViewHistory history) {
       return toResult(view);
     }
   }

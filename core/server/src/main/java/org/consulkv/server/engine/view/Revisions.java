@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.ToIntFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.RowHasher;
@@ -40,25 +42,25 @@ final class Revisions {
 
   /// @param from the index of the view before the step
   /// @param digest of that view
-  /// @param touched the ids that the step has changed or removed, each with whether it existed
-  ///   before
-  private record Step(long from, long digest, Map<Bytes, Boolean> touched) {}
+  /// @param touched the ids that the step has changed or removed, each with its earlier revision if
+  ///   it existed
+  private record Step(long from, long digest, Map<Bytes, OptionalLong> touched) {}
 
   /// @param earlier null if there is no predecessor
-  <E> Revisions(Subject<E> subject, Position position, List<E> rows, @Nullable Revisions earlier) {
-    this(subject, subject::id, null, position, rows, earlier);
+  <E> Revisions(Subject<E> subject, View.Head head, List<E> rows, @Nullable Revisions earlier) {
+    this(subject, subject::id, null, head, rows, earlier);
   }
 
   /// @param id replaces that of the subject
-  /// @param hash null for no digest. Only new and changed rows are hashed
+  /// @param hash null to take the digest of the head. Only new and changed rows are hashed
   <E> Revisions(
       Subject<E> subject,
       Function<E, Bytes> id,
       @Nullable ToIntFunction<E> hash,
-      Position position,
+      View.Head head,
       List<E> rows,
       @Nullable Revisions earlier) {
-    this.position = position;
+    position = head.position();
     ids = new Bytes[rows.size()];
     revisions = new long[rows.size()];
     for (int i = 0; i < ids.length; i++) {
@@ -78,7 +80,7 @@ final class Revisions {
           isSame ? Objects.requireNonNull(previous).hashes[old] : hash.applyAsInt(rows.get(i));
       sum = RowHasher.mix(sum, hashes[i]) | 1;
     }
-    digest = sum;
+    digest = hash == null ? head.digest() : sum;
   }
 
   private List<Step> stepsAfter(Revisions earlier) {
@@ -95,21 +97,21 @@ final class Revisions {
     return kept;
   }
 
-  private Map<Bytes, Boolean> differences(Revisions earlier) {
-    Map<Bytes, Boolean> touched = new TreeMap<>();
+  private Map<Bytes, OptionalLong> differences(Revisions earlier) {
+    Map<Bytes, OptionalLong> touched = new TreeMap<>();
     int old = 0;
     for (int i = 0; i < ids.length; i++) {
-      while (old < earlier.ids.length && earlier.ids[old].compareTo(ids[i]) < 0) {
-        touched.put(earlier.ids[old++], true);
+      for (; old < earlier.ids.length && earlier.ids[old].compareTo(ids[i]) < 0; old++) {
+        touched.put(earlier.ids[old], OptionalLong.of(earlier.revisions[old]));
       }
       if (old == earlier.ids.length || !earlier.ids[old].equals(ids[i])) {
-        touched.put(ids[i], false);
+        touched.put(ids[i], OptionalLong.empty());
       } else if (earlier.revisions[old++] != revisions[i]) {
-        touched.put(ids[i], true);
+        touched.put(ids[i], OptionalLong.of(earlier.revisions[old - 1]));
       }
     }
-    while (old < earlier.ids.length) {
-      touched.put(earlier.ids[old++], true);
+    for (; old < earlier.ids.length; old++) {
+      touched.put(earlier.ids[old], OptionalLong.of(earlier.revisions[old]));
     }
     return touched;
   }
@@ -125,6 +127,19 @@ final class Revisions {
   /// Whether one of the latest predecessors had this index and this digest.
   boolean hadDigest(long index, long earlier) {
     return steps.stream().anyMatch(step -> step.from == index && step.digest == earlier);
+  }
+
+  /// The position of the latest predecessor whose digest passes the test.
+  Optional<Position> latestWith(LongPredicate isDigest) {
+    return steps.stream()
+        .filter(step -> isDigest.test(step.digest))
+        .findFirst()
+        .map(step ->
+            new Position(
+                position.timeline(),
+                position.permissions(),
+                step.from,
+                position.thresholdPercent()));
   }
 
   /// The number of the row with this id; negative if there is none.
@@ -144,20 +159,20 @@ final class Revisions {
     if (!position.continues(base) || steps.stream().noneMatch(step -> step.from == base.index())) {
       return Optional.empty();
     }
-    Map<Bytes, Boolean> touched = new TreeMap<>();
+    Map<Bytes, OptionalLong> touched = new TreeMap<>();
     steps.stream()
         .takeWhile(step -> step.from >= base.index())
         .forEach(step -> touched.putAll(step.touched));
     return Optional.of(changes(touched, rows));
   }
 
-  /// Whether a predecessor had a row with this id, which this view has.
-  boolean existedAt(Position base, Bytes id) {
-    boolean existed = true;
+  /// The revision that a changed or removed row had in a predecessor; empty if it did not exist.
+  OptionalLong revisionAt(Position base, Bytes id) {
+    OptionalLong revision = OptionalLong.empty();
     for (int i = 0; i < steps.size() && steps.get(i).from >= base.index(); i++) {
-      existed = steps.get(i).touched.getOrDefault(id, existed);
+      revision = steps.get(i).touched.getOrDefault(id, revision);
     }
-    return existed;
+    return revision;
   }
 
   <E> Changes<E> changesSince(Revisions earlier, List<E> rows) {
@@ -165,15 +180,16 @@ final class Revisions {
         .orElseGet(() -> changes(differences(earlier), rows));
   }
 
-  private <E> Changes<E> changes(Map<Bytes, Boolean> touched, List<E> rows) {
+  private <E> Changes<E> changes(Map<Bytes, OptionalLong> touched, List<E> rows) {
     List<E> changed = new ArrayList<>();
     List<Bytes> removed = new ArrayList<>();
-    touched.forEach((id, existed) -> {
+    touched.forEach((id, earlier) -> {
       int row = find(id);
-      if (row >= 0) {
+      if (row < 0) {
+        earlier.ifPresent(_ -> removed.add(id));
+      } else if (!earlier.equals(
+          OptionalLong.of(revisions[row]))) { // it may have gone and returned
         changed.add(rows.get(row));
-      } else if (existed) {
-        removed.add(id);
       }
     });
     return new Changes<>(changed, removed);

@@ -8,8 +8,6 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.Snapshot;
-import org.consulkv.state.radix.WatchSet;
 
 /// A part of the state that can be followed row by row.
 ///
@@ -21,12 +19,13 @@ public non-sealed interface RowSubject<E> extends Subject<E> {
   /// The permission without which a caller gets no view at all.
   Permission permission(Context context);
 
-  /// Returns the index that blocking queries on these rows report, and whether there are any. It
-  /// visits no rows. Equal indexes in one timeline mean equal rows.
-  Indexed<Boolean> head(Snapshot snapshot, WatchSet watches);
+  /// Returns the index that blocking queries on these rows report, and whether there are any. Equal
+  /// indexes in one timeline mean equal rows. Each call of each agent runs this, so it must visit
+  /// rows only to collect watches.
+  Indexed<Boolean> head(ReadContext context);
 
-  /// All rows, in the order of their ids.
-  List<E> rows(Snapshot snapshot);
+  /// All rows, in the order of their ids. It may omit those that the caller may not read.
+  List<E> rows(ReadContext context);
 
   @Override
   Bytes id(E row);
@@ -43,7 +42,7 @@ public non-sealed interface RowSubject<E> extends Subject<E> {
   ///
   /// @return with the index 0 if the subject has no rows, readable or not
   default Indexed<Position> position(ReadContext context) {
-    Indexed<Boolean> head = head(context.snapshot(), context.watches());
+    Indexed<Boolean> head = head(context);
     long permissions = context.isRestricted() ? context.authorizer().rulesDigest() : 0;
     return new Indexed<>(
         head.value() ? head.index() : 0,
@@ -59,7 +58,7 @@ public non-sealed interface RowSubject<E> extends Subject<E> {
 
   boolean mayRead(Authorizer caller, E row);
 
-  /// The health threshold that [#isBelowThreshold] applies; 0 for none.
+  /// The health threshold that [#isBelowThreshold] applies, or a hash of several; 0 for none.
   default int thresholdPercent(HealthThresholds thresholds) {
     return 0;
   }

@@ -27,6 +27,12 @@ public sealed interface Subject<E> permits RowSubject, ResultSubject {
     return rows.isEmpty();
   }
 
+  /// Whether the index also rises with changes of other data, which wake no blocking query on a
+  /// server. An agent sees such an index whenever it confirms the view.
+  default boolean sharesIndex() {
+    return false;
+  }
+
   /// The key or the prefix, if the view contains keys of the key-value store.
   default Optional<Key> keys() {
     return Optional.empty();

@@ -6,9 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 
@@ -45,6 +47,10 @@ public final class View<E> {
     public Head(Position position, long restoreIndex, boolean hidesRows, boolean belowThreshold) {
       this(position, restoreIndex, hidesRows, belowThreshold, 0);
     }
+
+    Head with(Position otherPosition, long otherDigest) {
+      return new Head(otherPosition, restoreIndex, hidesRows, belowThreshold, otherDigest);
+    }
   }
 
   View(Subject<E> subject, Head head, List<E> rows, Revisions revisions) {
@@ -58,14 +64,14 @@ public final class View<E> {
   ///
   /// @param rows in the order of their ids; not copied
   public static <E> View<E> of(Subject<E> subject, Head head, List<E> rows) {
-    return new View<>(subject, head, rows, new Revisions(subject, head.position, rows, null));
+    return new View<>(subject, head, rows, new Revisions(subject, head, rows, null));
   }
 
   /// Returns the successor that has these rows.
   ///
   /// @param all in the order of their ids; not copied
   public View<E> replacedBy(Head next, List<E> all) {
-    return new View<>(subject, next, all, new Revisions(subject, next.position, all, revisions));
+    return new View<>(subject, next, all, new Revisions(subject, next, all, revisions));
   }
 
   /// Returns the successor that differs by these changes.
@@ -141,9 +147,14 @@ public final class View<E> {
     return subject.isEmpty(rows);
   }
 
-  /// Whether a row of [#changesSince(Position)] has replaced one, and is not new.
-  public boolean existedAt(Position base, E row) {
-    return revisions.existedAt(base, subject.id(row));
+  /// The earlier revision of a row that [#changesSince(Position)] reports; empty if it is new.
+  public OptionalLong revisionAt(Position base, Bytes id) {
+    return revisions.revisionAt(base, id);
+  }
+
+  /// The position of this view or of its latest predecessor whose digest passes the test.
+  public Optional<Position> latestWith(LongPredicate isDigest) {
+    return isDigest.test(head.digest) ? Optional.of(head.position) : revisions.latestWith(isDigest);
   }
 
   /// The differences to any earlier view of the same subject and timeline.

@@ -48,13 +48,13 @@ public final class ViewHistory {
     Revisions known = entry == null ? null : entry.revisions;
     return known != null && known.position().equals(position)
         ? known.digest()
-        : view(subject, context).head().digest();
+        : view(subject, context, View.MAX_ROWS).head().digest();
   }
 
   /// Returns the view in the context's snapshot, or a later one.
   ///
-  /// @throws ApiException if it has more than [View#MAX_ROWS]
-  <E> View<E> view(RowSubject<E> subject, ReadContext context) {
+  /// @throws ApiException if it has more rows than the limit
+  <E> View<E> view(RowSubject<E> subject, ReadContext context, int maxRows) {
     Indexed<Position> latest = subject.position(context);
     Position position = latest.value();
     Key key = Key.of(subject, position, context);
@@ -66,18 +66,18 @@ public final class ViewHistory {
     }
     Entry<E> entry = entry(key);
     View<E> known = entry.atLeast(position, snapshot.index());
-    if (known != null) {
+    if (known != null && known.rows().size() <= maxRows) {
       snapshot.visit(known.rows().size()); // large views pause between two answers
       return known;
     }
-    List<E> all = subject.rows(snapshot);
+    List<E> all = subject.rows(context);
     List<E> rows =
         context.isRestricted()
             ? ResultFilter.readable(context.authorizer(), all, subject::mayRead)
             : all;
-    if (rows.size() > View.MAX_ROWS) {
+    if (rows.size() > maxRows) {
       throw ApiException.refused(
-          "cannot follow the changes of more than " + View.MAX_ROWS + " instances or keys");
+          "cannot follow the changes of more than " + maxRows + " instances or keys");
     }
 
     var head =
@@ -108,19 +108,8 @@ public final class ViewHistory {
     Entry<E> entry = entry(key);
     View<E> view = entry.atLeast(position, whole.index());
     if (view == null) {
-      view =
-          entry.advance(
-              whole.subject(),
-              id,
-              null,
-              new View.Head(
-                  position,
-                  whole.head().restoreIndex(),
-                  whole.head().hidesRows(),
-                  whole.head().belowThreshold(),
-                  whole.head().digest()),
-              rows.get(),
-              whole.index());
+      View.Head head = whole.head().with(position, whole.head().digest());
+      view = entry.advance(whole.subject(), id, null, head, rows.get(), whole.index());
       entries.put(key, entry, key.bytes() + view.overheadBytes());
     }
     return view;
@@ -168,17 +157,11 @@ public final class ViewHistory {
         return known;
       }
       if (revisions == null || !revisions.position().equals(head.position())) {
-        revisions = new Revisions(subject, id, hash, head.position(), rows, revisions);
+        revisions = new Revisions(subject, id, hash, head, rows, revisions);
       }
       stateIndex = index;
-      long digest = hash == null ? head.digest() : revisions.digest();
-      var whole =
-          new View.Head(
-              head.position(),
-              head.restoreIndex(),
-              head.hidesRows(),
-              head.belowThreshold(),
-              digest);
+
+      View.Head whole = head.with(head.position(), revisions.digest());
       View<E> view = new View<>(subject, whole, rows, revisions);
       latest = new SoftReference<>(view);
       return view;

@@ -13,16 +13,22 @@ public interface ViewRead<E, T> extends Read<T> {
   /// Computes the result. Called on any thread; must not block.
   ///
   /// @param meter has no rows; counts additional work
-  T select(View<E> view, Snapshot meter);
+  /// @param history that of this agent, for [ViewHistory#selection]
+  T select(View<E> view, Snapshot meter, ViewHistory history);
+
+  /// Whether the response says that permissions may have removed something.
+  default boolean isFiltered(View<E> view) {
+    return view.head().hidesRows();
+  }
 
   /// Whether [#select] ignores failing checks, because of a health threshold.
   default boolean isBelowThreshold(View<E> view) {
-    return false;
+    return view.head().belowThreshold();
   }
 
-  /// Whether a blocking query must be answered from this view although its index is not greater.
-  default boolean isOutdatedBy(View<E> view) {
-    return false;
+  /// The number that a blocking query compares with the index that it has seen.
+  default long blockingIndex(View<E> view) {
+    return view.index();
   }
 
   /// Whether the last known view suffices, whose rows may differ from those at its position.

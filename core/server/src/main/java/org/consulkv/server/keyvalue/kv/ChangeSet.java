@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes that lead a stream to one state, as far as its caller may read them.
 ///
 /// Threading: immutable, so thread-safe.
-public final class ChangeSet implements ChangeSequence {
+public final class ChangeSet {
   /// Estimated length of an event without its key and value.
   private static final int EVENT_BYTES = 256;
 
@@ -40,24 +40,23 @@ public final class ChangeSet implements ChangeSequence {
     return view;
   }
 
-  @Override
+  /// Empty if they are not known, so that the client needs all [#entries].
   public Optional<List<KvChange>> changes() {
     return Optional.ofNullable(changes);
   }
 
-  @Override
+  /// The position after one of the changes.
   public ChangeId after(KvChange change) {
     int position = change.last() ? ChangeId.WHOLE_GROUP : change.position();
     return new ChangeId(change.index(), position, view.scope());
   }
 
-  @Override
+  /// The position after the changes.
   public ChangeId end() {
     return view.idAt(snapshot.index());
   }
 
   /// Each iteration reads the entries again, so that they need no memory.
-  @Override
   public Iterable<KvEntry> entries() {
     return () ->
         Stream.generate(scan()::next)
@@ -84,7 +83,8 @@ public final class ChangeSet implements ChangeSequence {
     return bytes > limitBytes;
   }
 
-  static long bytesOf(Key key, @Nullable KvEntry entry) {
+  /// The approximate length of an event.
+  public static long bytesOf(Key key, @Nullable KvEntry entry) {
     return (entry == null ? 0 : entry.value().length() * 4L / 3)
         + key.encoded().length()
         + EVENT_BYTES;

@@ -27,6 +27,13 @@ public record KvListOptions(
     Filter<FilteredEntry> filter,
     @Nullable ListCursor cursor,
     @Nullable HistoryPoint at) {
+  /// Whether the list has all passing keys or their entries, and nothing else.
+  boolean hasAllPassing() {
+    boolean isWhole =
+        limit == Integer.MAX_VALUE && depth == 0 && cursor == null && filter.isEmpty();
+    return passing && isWhole && !count && !details && !reports;
+  }
+
   /// The folder at the greatest depth that contains the key or is the key; null if there is none.
   @Nullable Key folderOf(Key key) {
     int end = prefix.encoded().length();

@@ -3,17 +3,21 @@ package org.consulkv.server.keyvalue.kv;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ReadContext;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
+import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewHistory;
+import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.history.HistoryPoint;
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A page or a count of the keys with a prefix. It does not visit keys before the cursor, after the
 /// first result of the next page, or below the depth.
-public record KvListPage(KvListOptions options) implements Read<KvPage> {
+public record KvListPage(KvListOptions options) implements ViewRead<KvEntry, KvPage> {
   @Override
   public Permission permission(Context context) {
     return KvPermissions.list(context, options.prefix());
@@ -59,6 +63,25 @@ public record KvListPage(KvListOptions options) implements Read<KvPage> {
     return options.details() || FilteredEntry.usesHealth(options.filter())
         ? HealthVisibility.BRIEF.whileReading()
         : KvPermissions.whileReading();
+  }
+
+  @Override
+  public Optional<Subject<KvEntry>> subject() {
+    return options.hasAllPassing()
+        ? Optional.of(new KeySubject(options.prefix(), true, true))
+        : Optional.empty();
+  }
+
+  @Override
+  public KvPage select(View<KvEntry> view, Snapshot meter, ViewHistory history) {
+    return options.keysOnly()
+        ? new KvPage.Keys(view.rows().stream().map(KvEntry::key).toList(), null)
+        : new KvPage.Entries(view.rows(), Map.of(), Map.of(), null);
+  }
+
+  @Override
+  public boolean isFiltered(View<KvEntry> view) {
+    return view.position().permissions() != 0;
   }
 
   /// The index of the state to list.

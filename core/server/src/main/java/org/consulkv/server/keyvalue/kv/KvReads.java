@@ -14,6 +14,7 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewHistory;
 import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -48,31 +49,32 @@ public final class KvReads {
   }
 
   /// One entry.
-  public record Get(Key key)
+  ///
+  /// @param passing whether it is left out unless its checks all pass
+  public record Get(Key key, boolean passing)
       implements OfKey<Optional<KvEntry>>, ViewRead<KvEntry, Optional<KvEntry>> {
-    @Override
-    public Optional<Subject<KvEntry>> subject() {
-      return Optional.of(new KeySubject(key, false));
+    public Get(Key key) {
+      this(key, false);
     }
 
     @Override
-    public Optional<KvEntry> select(View<KvEntry> view, Snapshot meter) {
+    public Optional<Subject<KvEntry>> subject() {
+      return Optional.of(new KeySubject(key, false, passing));
+    }
+
+    @Override
+    public Optional<KvEntry> select(View<KvEntry> view, Snapshot meter, ViewHistory history) {
       return view.rows().stream().findFirst();
     }
 
     @Override
     public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
-      return KvQueries.get(context.snapshot(), context.watches(), key);
-    }
-  }
-
-  /// One entry, unless one of its checks does not pass.
-  public record GetPassing(Key key) implements OfKey<Optional<KvEntry>> {
-    @Override
-    public Indexed<Optional<KvEntry>> evaluate(ReadContext context) {
+      Indexed<Optional<KvEntry>> found = KvQueries.get(context.snapshot(), context.watches(), key);
+      if (!passing) {
+        return found;
+      }
       VisibleHealth health = VisibleHealth.ofOneKey(context);
-      return health.indexed(
-          new Get(key).evaluate(context).map(entry -> entry.filter(_ -> health.isAdmitted(key))));
+      return health.indexed(found.map(entry -> entry.filter(_ -> health.isAdmitted(key))));
     }
   }
 
@@ -114,8 +116,7 @@ public final class KvReads {
   }
 
   private static Indexed<List<KvEntry>> find(ReadContext context, Key key, boolean passing) {
-    Read<Optional<KvEntry>> read = passing ? new GetPassing(key) : new Get(key);
-    return read.evaluate(context).map(entry -> entry.stream().toList());
+    return new Get(key, passing).evaluate(context).map(entry -> entry.stream().toList());
   }
 
   /// One entry as it was at a point of the history.
@@ -172,13 +173,25 @@ public final class KvReads {
     }
 
     @Override
-    public List<KvEntry> select(View<KvEntry> view, Snapshot meter) {
+    public List<KvEntry> select(View<KvEntry> view, Snapshot meter, ViewHistory history) {
       return view.rows();
     }
   }
 
   /// The keys with a prefix, each up to the first separator after the prefix.
-  public record Keys(Key prefix, Optional<Bytes> separator) implements Read<List<Key>> {
+  public record Keys(Key prefix, Optional<Bytes> separator)
+      implements ViewRead<KvEntry, List<Key>> {
+    /// With a separator, a server skips the folders, whose content a view would have to fetch.
+    @Override
+    public Optional<Subject<KvEntry>> subject() {
+      return separator.isEmpty() ? Optional.of(new KeySubject(prefix, true)) : Optional.empty();
+    }
+
+    @Override
+    public List<Key> select(View<KvEntry> view, Snapshot meter, ViewHistory history) {
+      return view.rows().stream().map(KvEntry::key).toList();
+    }
+
     @Override
     public Permission permission(Context context) {
       return KvPermissions.list(context, prefix);

@@ -34,7 +34,7 @@ class ViewHistoryTest {
 
     @Override
     public Indexed<View<KvEntry>> evaluate(ReadContext context) {
-      View<KvEntry> view = history.view(of, context);
+      View<KvEntry> view = history.view(of, context, View.MAX_ROWS);
       return new Indexed<>(view.index(), view);
     }
   }

@@ -24,8 +24,14 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.view.ChangeRead.Difference;
+import org.consulkv.server.engine.view.CurrentView;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.server.engine.view.ViewHistory;
+import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Command;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
@@ -36,7 +42,6 @@ import org.consulkv.state.kv.BindingTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.kv.Key;
-import org.consulkv.state.kv.KvChange;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
@@ -51,7 +56,7 @@ class PassingKeysModelTest {
 
   private static final List<Read<?>> READS =
       List.of(
-          new KvReads.GetPassing(ONE),
+          new KvReads.Get(ONE, true),
           new KvReads.GetDetails(ONE, false),
           new KvReads.GetHealth(ONE, true),
           list(false, false, true, 1, ""),
@@ -92,45 +97,65 @@ class PassingKeysModelTest {
     }
   }
 
-  /// With little memory, the server forgets sets and the stream is reset.
   @SeededTest(runs = 30)
   void aStreamHasExactlyThePassingKeys(Gen gen) {
     var model = new Model();
-    boolean remembers = gen.onceIn(2);
-    var sets = new PassingSets(() -> remembers ? 1 << 20 : 700);
     Map<Key, KvEntry> copy = new TreeMap<>();
     String known = "";
     for (int step = 0; step < 100; step++) {
       model.change(gen);
       if (gen.onceIn(3)) {
+        var _ = read(model.node, new PassingChanges(PREFIX, "")); // another stream
         continue;
       }
-      var result = read(model.node, new PassingChanges(PREFIX, known, sets));
-      PassingChanges.Difference difference = result.value();
-      assertThat(result.index() == PassingChanges.UNCHANGED).isEqualTo(difference.isEmpty());
-      assertThat(difference.changes().isPresent() || known.isEmpty() || !remembers).isTrue();
+      if (gen.onceIn(20)) {
+        known = "0123456789abcdef";
+      }
+      var result = read(model.node, new PassingChanges(PREFIX, known));
+      Difference<KvEntry> difference = result.value();
+      assertThat(result.index() == PassingChanges.UNCHANGED)
+          .isEqualTo(!difference.isReset() && difference.size() == 0);
+      assertThat(difference.isReset())
+          .isEqualTo(known.isEmpty() || known.equals("0123456789abcdef"));
       apply(difference, copy);
-      known = difference.end().scope();
-
+      known = difference.scope();
       assertThat(copy.keySet()).containsExactlyElementsOf(model.passing());
       copy.forEach((key, entry) -> assertThat(model.node.get(key.text())).contains(entry));
     }
   }
 
-  private static void apply(PassingChanges.Difference difference, Map<Key, KvEntry> copy) {
-    if (difference.changes().isEmpty()) {
+  private static void apply(Difference<KvEntry> difference, Map<Key, KvEntry> copy) {
+    if (difference.isReset()) {
       copy.clear();
-      difference.entries().forEach(entry -> copy.put(entry.key(), entry));
     }
-    List<KvChange> group = difference.changes().orElse(List.of());
-    for (KvChange change : group) {
-      KvEntry entry = change.entry();
-      KvEntry old = entry == null ? copy.remove(change.key()) : copy.put(change.key(), entry);
+    for (Bytes id : difference.changes().removed()) {
+      assertThat(copy.remove(new Key(id)))
+          .extracting(KvEntry::modifyIndex)
+          .isEqualTo(difference.previous().get(id));
+    }
+    for (KvEntry entry : difference.changes().changed()) {
+      KvEntry old = copy.put(entry.key(), entry);
       assertThat(old).isNotEqualTo(entry);
-      assertThat(change.previousIndex()).isEqualTo(old == null ? 0 : old.modifyIndex());
-      assertThat(change.position()).isEqualTo(group.indexOf(change));
-      assertThat(change.last()).isEqualTo(change.equals(group.getLast()));
+      assertThat(difference.previous().getOrDefault(entry.key().encoded(), 0L))
+          .isEqualTo(old == null ? 0 : old.modifyIndex());
     }
+  }
+
+  @SeededTest(runs = 30)
+  void aViewHasTheResultAndTheIndexOfTheRead(Gen gen) {
+    var model = new Model();
+    for (int step = 0; step < 100; step++) {
+      model.change(gen);
+      assertSameAsView(model.node, new KvReads.Get(ONE, true));
+      assertSameAsView(model.node, list(false, false, true, Integer.MAX_VALUE, ""));
+    }
+  }
+
+  private static <T> void assertSameAsView(TestServer node, ViewRead<KvEntry, T> read) {
+    View<KvEntry> view =
+        read(node, new CurrentView<>((KeySubject) read.subject().orElseThrow())).value();
+    T selected = read.select(view, Snapshot.withoutTables(1), new ViewHistory(() -> 0));
+    assertThat(new Indexed<>(view.index(), selected)).isEqualTo(read(node, read));
   }
 
   private static <T> Indexed<T> read(TestServer node, Read<T> read) {
