@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
-import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Envelope;
@@ -54,12 +53,6 @@ public final class CallWorkers {
   /// Returns the executor for the calls of an agent whose token is not resolved yet.
   public static Executor of(RpcPeer peer) {
     return of(CallerId.ofAddress(peer.ip()));
-  }
-
-  /// Returns the executor that encodes the response to the call that this thread handles. The
-  /// memory that it uses counts for that call.
-  public static Executor forResponse() {
-    return CallAllowance.current().boundTo(of(RpcPeer.current()));
   }
 
   /// Runs work that is not that of one caller, such as the wake-up of equal blocking queries.

@@ -1,7 +1,6 @@
 package org.consulkv.node.router;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.AsyncErrors;
@@ -19,19 +18,6 @@ public final class RpcErrors {
   /// counts as running until its work has ended, even if it is cancelled.
   public static RunningCall translate(Supplier<CompletableFuture<Bytes>> call) {
     return translated(start(call), new RunningCall());
-  }
-
-  /// Like [#translate], for the result of a blocking query. The call does not count as running
-  /// while the query waits, and cancelling it ends the wait.
-
-  public static <T> RunningCall translateBlocking(
-      CompletableFuture<T> query, Function<T, Bytes> encode) {
-    var result = new RunningCall();
-    if (!query.isDone()) {
-      var _ = result.whenComplete((_, _) -> query.cancel(false));
-      result.beginWait();
-    }
-    return translated(query.thenApplyAsync(encode, CallWorkers.forResponse()), result);
   }
 
   /// Whether an operation has failed because the servers know no datacenter of that name.

@@ -14,6 +14,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.query.QueryFailover;
+import org.consulkv.node.sync.CatalogCalls;
 import org.consulkv.node.sync.NodeCatalog;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
@@ -22,6 +23,7 @@ import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.ports.rpc.RunningCall;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogView;
@@ -417,6 +419,42 @@ class ClusterTest {
     calls.forEach(call -> call.cancel(false));
 
     assertThat(servers).map(Server::waitingQueries).containsOnly(0);
+  }
+
+  @Test
+  void aReceivedCallRunsUntilItWaitsForAChangeOrIsEncoded() {
+    var methods = new RpcMethods();
+    List<Runnable> encodings = new ArrayList<>();
+    new Cluster(leader.cluster.router(), Optional.of(leader.server), methods, _ -> encodings::add)
+        .add(NodeCatalog.OPERATIONS);
+    List<QueryOptions> idle = new ArrayList<>();
+    Function<QueryOptions, RunningCall> cancelled =
+        query -> {
+          var frame =
+              new OperationsCodec.OperationCall(
+                  CallOptions.of(ROOT, query),
+                  CatalogCalls.VIEW.encodeRequest(VIEW),
+                  false,
+                  false,
+                  new OperationsCodec.Fence("", 0));
+          var call =
+              (RunningCall)
+                  methods
+                      .handler("catalog.view")
+                      .orElseThrow()
+                      .answer(OperationHandler.FRAME.encodeRequest(frame));
+          call.whenIdle(() -> idle.add(query));
+          call.cancel(false);
+          return call;
+        };
+    QueryOptions blocking = QueryOptions.STALE.blocking(Long.MAX_VALUE / 2, Duration.ofMinutes(1));
+
+    RunningCall immediate = cancelled.apply(QueryOptions.STALE);
+    assertThat(cancelled.apply(blocking)).isCancelled();
+    assertThat(idle).containsExactly(blocking);
+
+    List.copyOf(encodings).forEach(Runnable::run);
+    assertThat(immediate).isCompleted();
   }
 
   @Test

@@ -39,31 +39,4 @@ class RpcErrorsTest {
     assertThat(idle).isTrue();
     assertThat(call).isNotDone();
   }
-
-  @Test
-  void aBlockingQueryThatWaitsIsIdleAndCanBeCancelled() {
-    var query = new CompletableFuture<String>();
-    RunningCall call = observe(RpcErrors.translateBlocking(query, Bytes::utf8));
-
-    call.cancel(false);
-
-    assertThat(idle).isTrue();
-    assertThat(query).isCancelled();
-  }
-
-  @Test
-  void aBlockingQueryThatNeedNotWaitRunsUntilItIsEncoded() {
-    var mayEncode = new CompletableFuture<Bytes>();
-    RunningCall call =
-        observe(
-            RpcErrors.translateBlocking(
-                CompletableFuture.completedFuture(""), _ -> mayEncode.join()));
-
-    call.cancel(false);
-    boolean wasIdle = idle.get();
-    mayEncode.complete(Bytes.utf8("answer"));
-
-    assertThat(wasIdle).isFalse();
-    assertThat(call.join().toUtf8()).isEqualTo("answer");
-  }
 }

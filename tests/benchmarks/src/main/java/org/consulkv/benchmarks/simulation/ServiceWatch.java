@@ -9,7 +9,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.node.router.RpcErrors;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -82,15 +82,17 @@ final class ServiceWatch {
 
   static CompletableFuture<Bytes> answer(Server server, Bytes request) {
     long index = ByteBuffer.wrap(request.toArray()).getLong();
-    return RpcErrors.translateBlocking(
+    var read =
         server
             .gateway()
-            .read(CallWorkers.envelope(""), READ, QueryOptions.STALE.blocking(index, MAX_WAIT)),
-        found -> {
+            .read(CallWorkers.envelope(""), READ, QueryOptions.STALE.blocking(index, MAX_WAIT));
+    return AsyncErrors.cancelling(
+        read,
+        read.thenApply(found -> {
           List<Health> all = found.value();
           long deployed = all.stream().filter(it -> it.service().port() == NEW_PORT).count();
           ByteBuffer out = ByteBuffer.allocate(16).putLong(found.index());
           return Bytes.owning(out.putInt(all.size()).putInt((int) deployed).array());
-        });
+        }));
   }
 }
