@@ -212,8 +212,7 @@ class NodeClaimsTest {
     var settings = new ResponseSettings(false, "", Duration.ZERO);
     var origin = new RequestOrigin(node, "127.0.0.9", settings, false, 1, datacenter);
     var request =
-        new ForwardedRequest(
-            method, target, List.of(), Bytes.utf8(body), body.length(), origin, false);
+        new ForwardedRequest(method, target, List.of(), Bytes.utf8(body), body.length(), origin);
     return call("api", ApiCalls.API.encodeRequest(request), keys(caller));
   }
 

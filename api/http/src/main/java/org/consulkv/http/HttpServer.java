@@ -40,7 +40,6 @@ import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.diagnostics.DoctorRoutes;
 import org.consulkv.http.event.EventRoutes;
-import org.consulkv.http.forward.ForwardTimeouts;
 import org.consulkv.http.forward.ForwardedRequestHandler;
 import org.consulkv.http.forward.RequestForwarder;
 import org.consulkv.http.keyring.KeyringRoutes;
@@ -199,13 +198,9 @@ public final class HttpServer implements AutoCloseable {
   private static ApiDispatcher api(Agent agent, AuditLog audit) {
     ApiConfig config = ApiConfig.of(agent.config());
     AgentConfig agentConfig = agent.config();
-    ForwardTimeouts timeouts =
-        new ForwardTimeouts(
-            () -> agent.config().limits().rpcClientTimeout(),
-            new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait()));
+    var waits = new WaitTimes(new SystemRandomSource(), config.defaultWait(), config.maxWait());
     Executor mayBlock = Thread::startVirtualThread;
-    RequestForwarder forwarder =
-        new RequestForwarder(agent.router(), agent.views(), agent.server(), timeouts, mayBlock);
+    var forwarder = new RequestForwarder(agent, waits, mayBlock);
 
     Authenticator access =
         new Authenticator(

@@ -4,32 +4,26 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
 
 /// A call to the leader, which is retried while there is none.
 final class LeaderCall extends RetryingCall<Optional<Bytes>> {
-  static final String NO_LEADER = LogErrors.NO_LEADER;
-
-  private final Leadership leadership;
-
-  LeaderCall(Router router, Leadership leadership, RoutedCall routedCall) {
+  LeaderCall(Router router, RoutedCall routedCall) {
     super(router, routedCall);
-    this.leadership = leadership;
   }
 
   @Override
   void attempt() {
-    if (leadership.leads()) {
+    if (router.leads()) {
       leaveWaitingPlace();
       result.complete(Optional.empty());
       return;
     }
-    Optional<InetSocketAddress> leader = leadership.leader();
+    Optional<InetSocketAddress> leader = router.leadership().leader();
     if (leader.isEmpty()) {
-      retryOrFail(NO_LEADER, ErrorKind.NO_LEADER, null);
+      retryOrFail(LogErrors.NO_LEADER, ErrorKind.NO_LEADER, null);
       return;
     }
     send(
@@ -50,6 +44,6 @@ final class LeaderCall extends RetryingCall<Optional<Bytes>> {
 
   @Override
   void attemptFailed(RpcException failure) {
-    retryOrFail(NO_LEADER, ErrorKind.NO_LEADER, failure);
+    retryOrFail(LogErrors.NO_LEADER, ErrorKind.NO_LEADER, failure);
   }
 }

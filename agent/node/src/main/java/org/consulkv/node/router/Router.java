@@ -17,6 +17,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -90,13 +91,21 @@ public final class Router implements AutoCloseable {
   ///
   /// @return its answer; empty if this agent is the leader and must handle the request itself
   public CompletableFuture<Optional<Bytes>> toLeader(RoutedCall routedCall) {
-    return new LeaderCall(this, leadership, routedCall).start();
+    return new LeaderCall(this, routedCall).start();
   }
 
   /// Calls any server of this datacenter.
   public CompletableFuture<Bytes> toServer(RoutedCall routedCall) {
-    return rateLimiter.call(
-        () -> new ServerCall(this, config.datacenter(), ServerCall.NO_SERVERS, routedCall).start());
+    return toDatacenter(config.datacenter(), routedCall);
+  }
+
+  /// Calls the leader as [#toLeader] does, or any server of a datacenter.
+  public CompletableFuture<Optional<Bytes>> send(Destination to, RoutedCall routedCall) {
+    if (to instanceof Destination.Datacenter(String datacenter)) {
+      CompletableFuture<Bytes> answer = toDatacenter(datacenter, routedCall);
+      return AsyncErrors.cancelling(answer, answer.thenApply(Optional::of));
+    }
+    return toLeader(routedCall);
   }
 
   /// False from a call that has reached no server of this datacenter until one that does, but for
@@ -124,9 +133,9 @@ public final class Router implements AutoCloseable {
     writes.incrementAndGet();
   }
 
-  /// Calls any server of another datacenter.
+  /// Calls any server of a datacenter.
   public CompletableFuture<Bytes> toDatacenter(String datacenter, RoutedCall routedCall) {
-    return rateLimiter.call(() -> new ServerCall(this, datacenter, NO_PATH, routedCall).start());
+    return rateLimiter.call(() -> new ServerCall(this, datacenter, routedCall).start());
   }
 
   /// Whether this agent is the leader.
@@ -157,7 +166,7 @@ public final class Router implements AutoCloseable {
     return rateLimiter.exchange(() -> new StreamingCall(this).send(destination, method, request));
   }
 
-  /// The receiver of a streaming request.
+  /// The receiver of a request.
   public sealed interface Destination {
     /// The leader of this datacenter, if it is another agent.
     record Leader() implements Destination {}
@@ -209,7 +218,7 @@ public final class Router implements AutoCloseable {
     return scheduled;
   }
 
-  /// Any server of this datacenter, as the receiver of a streaming request.
+  /// Any server of this datacenter.
   public Destination anyServer() {
     return new Destination.Datacenter(config.datacenter());
   }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.router.ServerSelector.Choice;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -24,7 +25,7 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   private final ServerSelector selector;
   private final RpcClient rpc;
-  private final String noServersMessage;
+
   private final boolean remote;
   private final Set<String> tried = new HashSet<>();
 
@@ -34,12 +35,11 @@ final class ServerCall extends RetryingCall<Bytes> {
   /// Whether a server has answered that it needs a leader.
   private boolean lacksLeader;
 
-  /// @param noServersMessage the error message if there is no server
-  ServerCall(Router router, String datacenter, String noServersMessage, RoutedCall routedCall) {
+  ServerCall(Router router, String datacenter, RoutedCall routedCall) {
     super(router, routedCall);
     selector = router.selector(datacenter);
     rpc = router.rpc(datacenter);
-    this.noServersMessage = noServersMessage;
+
     remote = router.isRemote(datacenter);
   }
 
@@ -66,13 +66,15 @@ final class ServerCall extends RetryingCall<Bytes> {
     }
     hasReached = false;
 
-    retryOrFail(lacksLeader ? LogErrors.NO_LEADER : noServersMessage, ErrorKind.REFUSED, null);
+    String noServers = remote ? Router.NO_PATH : NO_SERVERS;
+    retryOrFail(lacksLeader ? LogErrors.NO_LEADER : noServers, ErrorKind.REFUSED, null);
   }
 
   private void send(CompletableFuture<Bytes> call, Choice choice) {
     long sentNanos = router.nanos();
-    var _ =
-        call.whenComplete((answer, failure) -> {
+    AsyncErrors.whenDone(
+        call,
+        (answer, failure) -> {
           boolean avoid =
               failure == null
                   ? router.nanos() - sentNanos > SLOW.toNanos()

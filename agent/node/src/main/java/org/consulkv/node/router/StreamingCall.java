@@ -12,6 +12,7 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
 
 /// A streaming request to another agent. It is retried only if no part of it was read, or if it can
 /// be read again from its start.
@@ -93,7 +94,7 @@ final class StreamingCall {
   private static ApiException toApiException(RpcException failure) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure.reason()) {
-      case NO_LEADER -> new ApiException(ErrorKind.NO_LEADER, LeaderCall.NO_LEADER, failure);
+      case NO_LEADER -> new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, failure);
       case LOST -> new ApiException(ErrorKind.UNKNOWN_OUTCOME, message, failure);
       case REFUSED, UNREACHABLE -> new ApiException(ErrorKind.REFUSED, message, failure);
     };
@@ -101,7 +102,7 @@ final class StreamingCall {
 
   private static ApiException unreachable(Destination destination) {
     return switch (destination) {
-      case Destination.Leader() -> new ApiException(ErrorKind.NO_LEADER, LeaderCall.NO_LEADER);
+      case Destination.Leader() -> new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
       case Destination.Datacenter(String _) ->
           new ApiException(ErrorKind.REFUSED, ServerCall.NO_SERVERS);
     };

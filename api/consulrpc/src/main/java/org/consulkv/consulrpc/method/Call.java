@@ -117,7 +117,7 @@ final class Call extends CallRequest implements Admission {
         Envelope.of(secret(), address(), loop)
             .auditedBy(trail)
             .addressedTo(datacenter())
-            .forwardedBy(new CallForwarder(this))
+            .forwardedBy(new CallForwarder(this, agent().router()))
             .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
             .guardedBy(this::requireRoom);
     envelope =

@@ -145,13 +145,12 @@ public final class ConsulMethods {
     ConsulCall sent = ConsulCalls.CALL.decodeRequest(encoded);
     CompletableFuture<Bytes> call = methods.start(sent);
     // Not `encodeResponse`, which may refuse: the body is built, and may report a write.
-    CompletableFuture<Bytes> reply =
+    return AsyncErrors.cancelling(
+        call,
         call.handle((body, failure) ->
             ConsulCalls.CALL
                 .response()
-                .toBytes(failure == null ? succeeded(body) : CallForwarder.failed(sent, failure)));
-    var _ = reply.whenComplete((_, _) -> call.cancel(false));
-    return reply;
+                .toBytes(failure == null ? succeeded(body) : CallForwarder.failed(sent, failure))));
   }
 
   /// Answers [ConsulCalls#SNAPSHOT]. Blocks.

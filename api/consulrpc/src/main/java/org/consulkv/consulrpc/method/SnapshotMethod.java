@@ -175,11 +175,6 @@ final class SnapshotMethod implements Snapshots {
     }
 
     @Override
-    public void toServer() {
-      throw new IllegalStateException("only servers answer Consul's agents");
-    }
-
-    @Override
     public void toDatacenter(String datacenter) {
       outcome.complete(to -> relay(new Destination.Datacenter(datacenter), datacenter, to));
     }
@@ -197,11 +192,6 @@ final class SnapshotMethod implements Snapshots {
       } else {
         outcome.complete(to -> relay(new Destination.Leader(), methods.datacenter, to));
       }
-    }
-
-    @Override
-    public void readFromLeader(boolean waits, Runnable here) {
-      toLeader(here);
     }
 
     /// The archive may have been read.

@@ -146,9 +146,7 @@ public final class LeafRoutes {
     private void send(Leaf leaf) {
       Response reply = request.reply(200).index(leaf.index()).headerLines(Headers.LEADER_IS_HERE);
       request.json(
-          cached.equals(Optional.of(leaf))
-              ? reply.cache(new Response.CacheStatus(true, 0))
-              : reply.cache(Response.CacheStatus.MISS),
+          cached.equals(Optional.of(leaf)) ? reply.cacheHit(0) : reply.cacheMiss(),
           json -> LEAF.write(json, new Issued(request.restText(), leaf)));
     }
   }

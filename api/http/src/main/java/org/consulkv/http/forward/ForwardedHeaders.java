@@ -4,7 +4,6 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -22,35 +21,13 @@ final class ForwardedHeaders {
           "X-Consul-Namespace",
           "X-Consul-Partition");
 
-  /// The headers that determine the caller's permissions.
-  private static final List<String> IDENTITY =
-      List.of(TOKEN, "Authorization", "X-Consul-Namespace", "X-Consul-Partition");
-
-  /// The headers that determine the caller's permissions and address.
-  private static final List<String> IDENTITY_AND_ADDRESS =
-      Stream.concat(IDENTITY.stream(), Stream.of("X-Forwarded-For")).toList();
-
   private ForwardedHeaders() {}
 
-  /// All headers to forward; names and values alternate.
+  /// Names and values alternate. If the caller sent no token, the default token of this agent is
+  /// forwarded.
   static List<String> of(ApiRequest request) {
-    return of(request, NAMES);
-  }
-
-  /// The headers that determine the caller's permissions; names and values alternate.
-  static List<String> identity(ApiRequest request) {
-    return of(request, IDENTITY);
-  }
-
-  /// The headers that determine the caller's permissions and address; names and values alternate.
-  static List<String> identityAndAddress(ApiRequest request) {
-    return of(request, IDENTITY_AND_ADDRESS);
-  }
-
-  /// If the caller sent no token, the default token of this agent is forwarded.
-  private static List<String> of(ApiRequest request, List<String> names) {
     List<String> found = new ArrayList<>(2);
-    for (String name : names) {
+    for (String name : NAMES) {
       String value =
           name.equals(TOKEN) && request.token().isEmpty()
               ? request.effectiveToken()

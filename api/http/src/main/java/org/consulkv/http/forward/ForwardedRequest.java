@@ -13,29 +13,20 @@ import org.consulkv.http.route.RequestOrigin;
 /// @param body empty if it exceeded the route's limit, or follows in a stream
 /// @param bodyLength length of the body that the client sent
 /// @param origin the agent and client that it came from, and how often it was forwarded
-/// @param acceptsStream whether the sender can repeat the request as a stream if the response is
-///   long
 public record ForwardedRequest(
     String method,
     String target,
     List<String> headers,
     Bytes body,
     long bodyLength,
-    RequestOrigin origin,
-    boolean acceptsStream) {
+    RequestOrigin origin) {
 
   public ForwardedRequest {
     headers = List.copyOf(headers);
   }
 
-  /// The same request without blocking.
-  ForwardedRequest withoutWaiting() {
-    return new ForwardedRequest(
-        method, withoutWaiting(target), headers, body, bodyLength, origin, acceptsStream);
-  }
-
   ForwardedRequest withBody(Bytes other) {
-    return new ForwardedRequest(method, target, headers, other, bodyLength, origin, acceptsStream);
+    return new ForwardedRequest(method, target, headers, other, bodyLength, origin);
   }
 
   /// The path and query without the parameters of a blocking query.

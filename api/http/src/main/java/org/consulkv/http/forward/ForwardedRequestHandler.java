@@ -187,7 +187,7 @@ public final class ForwardedRequestHandler {
   }
 
   private RequestHandler open(ForwardedRequest request) {
-    var _ = ForwardedExchange.address(request.origin()); // refuses a malformed one
+    var _ = ReceivedExchange.address(request.origin()); // refuses a malformed one
     return api.open(
             request.method(),
             request.target(),

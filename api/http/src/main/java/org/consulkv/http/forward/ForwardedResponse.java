@@ -2,9 +2,7 @@ package org.consulkv.http.forward;
 
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.listener.Response.CacheStatus;
 import org.consulkv.ports.rpc.RpcException;
-import org.jspecify.annotations.Nullable;
 
 /// The response to a forwarded request.
 ///
@@ -12,18 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param applied index of the last log entry that the answering server had applied
 /// @param isLong whether the response is too long for a message: the request must be repeated as a
 ///   stream
-/// @param index the value of `X-Consul-Index` in the lines; 0 if there is none
-/// @param cache not in the lines
-public record ForwardedResponse(
-    int status,
-    Bytes lines,
-    Bytes body,
-    long applied,
-    boolean isLong,
-    long index,
-    @Nullable CacheStatus cache) {
+public record ForwardedResponse(int status, Bytes lines, Bytes body, long applied, boolean isLong) {
   static final ForwardedResponse LONG =
-      new ForwardedResponse(200, Bytes.EMPTY, Bytes.EMPTY, 0, true, 0, null);
+      new ForwardedResponse(200, Bytes.EMPTY, Bytes.EMPTY, 0, true);
 
   /// Takes the response's content and releases it.
   static ForwardedResponse of(Response reply, long applied) {
@@ -32,13 +21,7 @@ public record ForwardedResponse(
 
   static ForwardedResponse of(Response reply, byte[] body, long applied) {
     return new ForwardedResponse(
-        reply.status(),
-        Bytes.owning(reply.lines()),
-        Bytes.owning(body),
-        applied,
-        false,
-        reply.index(),
-        reply.cache());
+        reply.status(), Bytes.owning(reply.lines()), Bytes.owning(body), applied, false);
   }
 
   Bytes encoded() {
@@ -56,7 +39,7 @@ public record ForwardedResponse(
   }
 
   Response reply() {
-    Response reply = Response.of(status).restore(lines.shared(), index).cache(cache);
+    Response reply = Response.of(status).headerLines(lines.shared());
     return body.isEmpty() ? reply : reply.body(body.shared());
   }
 }

@@ -1,36 +1,26 @@
 package org.consulkv.http.forward;
 
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
-import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.node.router.LengthPrefixed;
 import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.ports.rpc.RpcException.Reason;
-import org.consulkv.ports.rpc.RpcPeer;
-import org.consulkv.server.engine.error.LogErrors;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long.
 ///
 /// Threading: its event loop, except [#send] and the reader of the body; one thread waits in
 /// [#await] and writes the response.
-final class ForwardedStreamExchange implements Exchange {
-  private final ForwardedRequest request;
-  private final RpcPeer peer = RpcPeer.current();
-  private final EventLoop loop;
+final class ForwardedStreamExchange extends ReceivedExchange {
   private final InputStream body;
   private final OutputStream out;
   private final MemoryBudget.Transfer memory;
@@ -43,9 +33,8 @@ final class ForwardedStreamExchange implements Exchange {
       InputStream body,
       OutputStream out,
       MemoryBudget.Transfer memory) {
+    super(request, loop);
     this.memory = memory;
-    this.request = request;
-    this.loop = loop;
     this.body = body;
     this.out = out;
   }
@@ -73,33 +62,8 @@ final class ForwardedStreamExchange implements Exchange {
   }
 
   @Override
-  public SocketAddress client() {
-    return ForwardedExchange.address(request.origin());
-  }
-
-  @Override
-  public RpcPeer peer() {
-    return peer;
-  }
-
-  @Override
-  public EventLoop loop() {
-    return loop;
-  }
-
-  @Override
-  public ByteBufAllocator allocator() {
-    return ByteBufAllocator.DEFAULT;
-  }
-
-  @Override
-  public byte[] body() {
-    return request.body().shared();
-  }
-
-  @Override
-  public long bodyLength() {
-    return request.bodyLength();
+  CompletableFuture<Response> answer() {
+    return answer;
   }
 
   @Override
@@ -121,25 +85,7 @@ final class ForwardedStreamExchange implements Exchange {
     }
   }
 
-  @Override
-  public ResponseStream stream(Response reply) {
-    throw new IllegalStateException("forwarded requests do not support responses without an end");
-  }
-
   /// Ignored: if the other agent disconnects, writing the response fails.
   @Override
   public void setPending(PendingResponse answer) {}
-
-  @Override
-  public boolean returnToSender() {
-    answer.completeExceptionally(new RpcException(Reason.NO_LEADER, LogErrors.NO_LEADER));
-    return true;
-  }
-
-  @Override
-  public boolean returnForRetry() {
-    return request.origin().onlyLeader()
-        && answer.completeExceptionally(
-            new RpcException(Reason.NO_LEADER, "this server is not the leader"));
-  }
 }

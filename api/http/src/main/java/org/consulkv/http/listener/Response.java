@@ -48,8 +48,7 @@ public final class Response {
       "too many long responses are being sent; ask for less, or again later";
 
   private int status;
-  private long index;
-  private @Nullable CacheStatus cache;
+
   private final HeaderLines headers = new HeaderLines(256);
   private @Nullable SharedBody shared;
   private @Nullable ByteBuf owned;
@@ -77,11 +76,6 @@ public final class Response {
     public static HeaderName of(String name) {
       return new HeaderName((name + ": ").getBytes(ISO_8859_1));
     }
-  }
-
-  /// The headers `X-Cache` and, for a hit, `Age`.
-  public record CacheStatus(boolean hit, long ageSeconds) {
-    public static final CacheStatus MISS = new CacheStatus(false, 0);
   }
 
   /// A body that is streamed.
@@ -124,13 +118,8 @@ public final class Response {
   ///
   /// @param value unsigned
   public Response index(long value) {
-    index = value;
-    return value < 0 ? header(INDEX, Long.toUnsignedString(value)) : header(INDEX, value);
-  }
 
-  /// The value that was passed to [#index(long)]; 0 if there is none.
-  public long index() {
-    return index;
+    return value < 0 ? header(INDEX, Long.toUnsignedString(value)) : header(INDEX, value);
   }
 
   /// The value of the header `X-Consul-Index`; empty if there is none.
@@ -138,19 +127,15 @@ public final class Response {
     return headerValue(INDEX);
   }
 
-  /// Restores a response from its [#lines] and its [#index()].
-  public Response restore(byte[] lines, long indexInLines) {
-    index = indexInLines;
-    return headerLines(lines);
-  }
-
-  public Response cache(@Nullable CacheStatus value) {
-    cache = value;
+  /// Adds the headers `X-Cache` and `Age` of a hit.
+  public Response cacheHit(long ageSeconds) {
+    headers.raw(CACHE_HIT).number(ageSeconds).end();
     return this;
   }
 
-  public @Nullable CacheStatus cache() {
-    return cache;
+  /// Adds the header `X-Cache` of a miss.
+  public Response cacheMiss() {
+    return headerLines(CACHE_MISS);
   }
 
   /// Adds encoded header lines, each with its line end.
@@ -231,8 +216,7 @@ public final class Response {
     release();
     status = 503;
     headers.clear();
-    index = 0;
-    cache = null;
+
     return header(CONTENT_TYPE, PLAIN_TEXT).body(NO_ROOM.getBytes(UTF_8));
   }
 
@@ -435,11 +419,6 @@ public final class Response {
 
   void writeHeaders(HeaderLines head) {
     head.raw(headers.bytes(), headers.length());
-    if (cache != null && cache.hit()) {
-      head.raw(CACHE_HIT).number(cache.ageSeconds()).end();
-    } else if (cache != null) {
-      head.raw(CACHE_MISS);
-    }
   }
 
   @Nullable SharedBody shared() {

@@ -121,7 +121,7 @@ public final class UsageRoute {
     /// @param own the response of this datacenter, whose headers are kept
     Total(ApiRequest request, Response own) {
       this.request = request;
-      reply = Response.of(200).restore(own.lines(), own.index());
+      reply = Response.of(200).headerLines(own.lines());
       merge(own.takeBody());
     }
 

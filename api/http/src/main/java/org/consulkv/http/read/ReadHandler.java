@@ -335,8 +335,8 @@ public final class ReadHandler {
 
     return switch (options.cached()) {
       case NO -> reply;
-      case MISS -> reply.cache(Response.CacheStatus.MISS);
-      case HIT -> reply.cache(new Response.CacheStatus(true, age(options)));
+      case MISS -> reply.cacheMiss();
+      case HIT -> reply.cacheHit(age(options));
     };
   }
 

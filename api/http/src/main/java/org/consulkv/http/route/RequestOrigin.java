@@ -88,11 +88,6 @@ public record RequestOrigin(
     return CallerId.ofAddress(node.isEmpty() ? peer.ip() : node);
   }
 
-  /// The same without the client, for a response that several clients share.
-  public RequestOrigin anonymous() {
-    return new RequestOrigin(node, "", settings, onlyLeader, hops, datacenter);
-  }
-
   public boolean mayBeForwarded() {
     return hops < MAX_HOPS;
   }

@@ -33,7 +33,7 @@ class ForwardedExchangeTest {
   /// agent.
   @Test
   void refusesRequestsThatNeedAStream() {
-    ForwardedExchange exchange = exchange("PUT", "/v1/snapshot", false);
+    ForwardedExchange exchange = exchange("PUT", "/v1/snapshot");
 
     assertThatThrownBy(exchange::bodyStream).isInstanceOf(ApiException.class);
     assertThatThrownBy(() -> exchange.stream(Response.text(200, "")))
@@ -45,7 +45,7 @@ class ForwardedExchangeTest {
     var settings = new ResponseSettings(false, "", Duration.ZERO);
     var origin = new RequestOrigin("n1", "::1%" + "0".repeat(100_000), settings, false, 1, "dc1");
 
-    assertThatThrownBy(() -> ForwardedExchange.address(origin))
+    assertThatThrownBy(() -> ReceivedExchange.address(origin))
         .hasMessageContaining("malformed address");
   }
 
@@ -54,18 +54,17 @@ class ForwardedExchangeTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          congested, method, accepts a stream, length, streamed
-          true,      GET,    true,             100000, true
-          false,     GET,    true,             100000, false
-          true,      PUT,    true,             100000, false
-          true,      GET,    false,            100000, false
-          true,      GET,    true,             1000,   false
+          congested, method, length, streamed
+          true,      GET,    100000, true
+          false,     GET,    100000, false
+          true,      PUT,    100000, false
+          true,      GET,    1000,   false
           """)
   void keepsLongReadsOffACongestedConnection(
-      boolean congested, String method, boolean acceptsStream, int length, boolean streamed) {
+      boolean congested, String method, int length, boolean streamed) {
     ForwardedExchange exchange =
         ScopedValue.where(CallAllowance.CURRENT, new Connection(congested))
-            .call(() -> exchange(method, "/v1/kv/a", acceptsStream));
+            .call(() -> exchange(method, "/v1/kv/a"));
 
     exchange.send(Response.of(200).reportsWrite(method.equals("PUT")).body(new byte[length]));
 
@@ -77,11 +76,11 @@ class ForwardedExchangeTest {
     public void reserve(long bytes) {}
   }
 
-  private ForwardedExchange exchange(String method, String target, boolean acceptsStream) {
+  private ForwardedExchange exchange(String method, String target) {
     var settings = new ResponseSettings(false, "", Duration.ZERO);
     var origin = new RequestOrigin("n1", "", settings, false, 1, "dc1");
     return new ForwardedExchange(
-        new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin, acceptsStream),
+        new ForwardedRequest(method, target, List.of(), Bytes.EMPTY, 0, origin),
         loop,
         new ReadYourWrites(Optional.empty(), new VirtualTime()),
         RequestGate.opened());

@@ -69,7 +69,7 @@ class ForwardedRequestHandlerTest {
     var origin =
         new RequestOrigin(
             "", client, new ResponseSettings(false, "", Duration.ZERO), false, 1, "dc1");
-    var request = new ForwardedRequest("PUT", target, List.of(), body, body.length(), origin, true);
+    var request = new ForwardedRequest("PUT", target, List.of(), body, body.length(), origin);
     Bytes encoded = ApiCalls.API.encodeRequest(request);
     return new RpcPeer(agent, "", "")
         .calls(() -> methods.handler(ApiCalls.API.name()).orElseThrow().answer(encoded))

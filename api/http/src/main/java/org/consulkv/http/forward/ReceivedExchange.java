@@ -1,0 +1,107 @@
+package org.consulkv.http.forward;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.Response;
+import org.consulkv.http.listener.ResponseStream;
+import org.consulkv.http.route.RequestOrigin;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+
+/// A request that another agent has forwarded, as a message or as a stream.
+///
+/// Threading: created on the thread that handles the call; its fields are immutable.
+abstract class ReceivedExchange implements Exchange {
+  private static final int MAX_ADDRESS_LENGTH = 64;
+
+  final ForwardedRequest request;
+  private final RpcPeer peer = RpcPeer.current();
+  private final EventLoop loop;
+
+  ReceivedExchange(ForwardedRequest request, EventLoop loop) {
+    this.request = request;
+    this.loop = loop;
+  }
+
+  /// Fails with an [RpcException] if the sender must try another agent.
+  abstract CompletableFuture<?> answer();
+
+  @Override
+  public SocketAddress client() {
+    return address(request.origin());
+  }
+
+  static SocketAddress address(RequestOrigin origin) {
+    // The JDK accepts any number of leading zeros, and a pending login keeps the text.
+    if (origin.client().length() > MAX_ADDRESS_LENGTH) {
+      throw new RpcException(Reason.REFUSED, "malformed address of the client");
+    }
+    try {
+      return new InetSocketAddress(
+          origin.client().isEmpty()
+              ? InetAddress.getLoopbackAddress()
+              : InetAddress.ofLiteral(origin.client()),
+          0);
+    } catch (IllegalArgumentException e) {
+      throw new RpcException(Reason.REFUSED, "malformed address of the client", e);
+    }
+  }
+
+  @Override
+  public RpcPeer peer() {
+    return peer;
+  }
+
+  @Override
+  public EventLoop loop() {
+    return loop;
+  }
+
+  @Override
+  public ByteBufAllocator allocator() {
+    return ByteBufAllocator.DEFAULT;
+  }
+
+  @Override
+  public byte[] body() {
+    return request.body().shared();
+  }
+
+  @Override
+  public long bodyLength() {
+    return request.bodyLength();
+  }
+
+  @Override
+  public ResponseStream stream(Response reply) {
+    throw new ApiException(ErrorKind.BAD_REQUEST, "a response without an end cannot be forwarded");
+  }
+
+  @Override
+  public boolean returnToSender() {
+    return reject(Reason.NO_LEADER, LogErrors.NO_LEADER);
+  }
+
+  @Override
+  public boolean returnForRetry() {
+    return request.origin().onlyLeader()
+        && reject(Reason.NO_LEADER, "this server is not the leader");
+  }
+
+  /// Ends the call without a response.
+  ///
+  /// @return true, also if the sender has cancelled the call
+  final boolean reject(Reason reason, String message) {
+    answer().completeExceptionally(new RpcException(reason, message));
+    return true;
+  }
+}
