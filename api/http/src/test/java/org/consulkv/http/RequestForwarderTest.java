@@ -109,9 +109,9 @@ class RequestForwarderTest {
         RawClient waiting = agents.toClientAgent()) {
       client.put("/v1/kv/a", "old").answer();
       String index = client.get("/v1/kv/a").answer().header("X-Consul-Index");
-      waiting.get("/v1/kv/a?raw&wait=60s&index=" + index);
+      waiting.get("/v1/kv/a?raw&consistent&wait=60s&index=" + index);
       try (RawClient leaving = agents.toClientAgent()) {
-        leaving.get("/v1/kv/a?raw&wait=60s&index=" + index);
+        leaving.get("/v1/kv/a?raw&consistent&wait=60s&index=" + index);
         awaitParked(parked -> parked == 2);
       }
       awaitParked(parked -> parked == 1);
@@ -127,7 +127,7 @@ class RequestForwarderTest {
         RawClient client = impatient.toClientAgent()) {
       client.put("/v1/kv/a", "v").answer();
       assertThat(impatient.network.timeout()).isEqualTo(Duration.ofSeconds(9));
-      client.get("/v1/kv/a?index=1&wait=160s").answer();
+      client.get("/v1/kv/a?consistent&index=1&wait=160s").answer();
       assertThat(impatient.network.timeout()).isEqualTo(Duration.ofSeconds(9 + 170));
     }
   }
