@@ -1,5 +1,6 @@
 package org.consulkv.node.bootstrap;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.consulkv.node.bootstrap.ClusterCalls.ADOPT;
 import static org.consulkv.node.bootstrap.ClusterCalls.CHECKSUMS;
 import static org.consulkv.node.bootstrap.ClusterCalls.COMPARE;
@@ -7,6 +8,8 @@ import static org.consulkv.node.bootstrap.ClusterCalls.LEAVE;
 import static org.consulkv.node.bootstrap.ClusterCalls.RELEASE;
 import static org.consulkv.node.bootstrap.ClusterCalls.REPORT;
 import static org.consulkv.node.bootstrap.ClusterCalls.VOTE;
+import static org.consulkv.node.router.AgentCalls.call;
+import static org.consulkv.node.router.AgentCalls.serve;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -14,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.release.Release;
 import org.consulkv.node.bootstrap.ClusterCalls.ChecksumSample;
 import org.consulkv.node.bootstrap.ClusterCalls.Consent;
@@ -31,7 +33,6 @@ import org.consulkv.server.engine.peer.ClusterMember;
 import org.consulkv.server.engine.peer.ServerClient;
 import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.state.Checksum;
-import org.consulkv.state.codec.CallMethod;
 
 /// The methods `cluster.*` for calls between servers: client and handlers.
 ///
@@ -67,59 +68,51 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
       ClusterStateFile file,
       Supplier<List<Checksum>> checksums,
       Function<String, CompletableFuture<Void>> leave) {
-    rpcMethods
-        .on(REPORT.name(), _ -> answer(REPORT, report.get()))
-        .on(
-            CHECKSUMS.name(),
-            _ ->
-                answer(
-                    CHECKSUMS,
-                    new ChecksumSample(
-                        checksums.get(), Release.current().description(), file.cluster())))
-        .on(
-            VOTE.name(),
-            request -> {
-              String candidate = VOTE.decodeRequest(request).id();
-              return answer(VOTE, new Consent(file.cluster().isEmpty() && vote.give(candidate)));
-            })
-        .on(
-            RELEASE.name(),
-            request -> {
-              vote.release(RELEASE.decodeRequest(request).id());
-              return answer(RELEASE, new Empty());
-            })
-        .on(
-            ADOPT.name(),
-            request -> {
-              ClusterIdentity cluster = identity(ADOPT.decodeRequest(request));
-              // Writes a file, which must not block the event loop.
-              return CompletableFuture.supplyAsync(
-                      () -> file.adopt(cluster.toString()), Thread::startVirtualThread)
-                  .thenCompose(adopted -> answer(ADOPT, new Consent(adopted)));
-            })
-        .on(
-            LEAVE.name(),
-            request ->
-                leave
-                    .apply(LEAVE.decodeRequest(request).id())
-                    .thenCompose(_ -> answer(LEAVE, new Empty())));
+    serve(rpcMethods, REPORT, _ -> completedFuture(report.get()));
+    String release = Release.current().description();
+    serve(
+        rpcMethods,
+        CHECKSUMS,
+        _ -> completedFuture(new ChecksumSample(checksums.get(), release, file.cluster())));
+    serve(
+        rpcMethods,
+        VOTE,
+        it -> completedFuture(new Consent(file.cluster().isEmpty() && vote.give(it.id()))));
+    serve(
+        rpcMethods,
+        RELEASE,
+        candidate -> {
+          vote.release(candidate.id());
+          return completedFuture(new Empty());
+        });
+    serve(
+        rpcMethods,
+        ADOPT,
+        request -> {
+          String cluster = identity(request).toString();
+          // Writes a file, which must not block the event loop.
+          return CompletableFuture.supplyAsync(
+              () -> new Consent(file.adopt(cluster)), Thread::startVirtualThread);
+        });
+    serve(rpcMethods, LEAVE, server -> leave.apply(server.id()).thenApply(_ -> new Empty()));
   }
 
   /// Registers the handler for servers that compare their cluster identity with this server's.
   public static void addIdentityMethod(
       RpcMethods rpcMethods, ClusterStateFile file, RecoveryDetector recovery) {
-    rpcMethods.on(
-        COMPARE.name(),
+    serve(
+        rpcMethods,
+        COMPARE,
         other -> {
-          recovery.received(identity(COMPARE.decodeRequest(other)));
-          return answer(COMPARE, new Identity(file.cluster()));
+          recovery.received(identity(other));
+          return completedFuture(new Identity(file.cluster()));
         });
   }
 
   @Override
   public CompletableFuture<ClusterIdentity> exchange(
       InetSocketAddress server, ClusterIdentity own) {
-    return call(server, COMPARE, new Identity(own.toString()), IDENTITY_TIMEOUT)
+    return call(rpc, server, COMPARE, new Identity(own.toString()), IDENTITY_TIMEOUT)
         .thenApply(answer -> ClusterIdentity.parse(answer.cluster()));
   }
 
@@ -131,39 +124,29 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
     }
   }
 
-  private static <R> CompletableFuture<Bytes> answer(CallMethod<?, R> method, R response) {
-    return CompletableFuture.completedFuture(method.encodeResponse(response));
-  }
-
-  private <Q, R> CompletableFuture<R> call(
-      InetSocketAddress server, CallMethod<Q, R> method, Q request, Duration timeout) {
-    return rpc.call(server, method.name(), method.encodeRequest(request), timeout)
-        .thenApply(method::decodeResponse);
-  }
-
   @Override
   public CompletableFuture<ServerReport> report(InetSocketAddress server) {
-    return call(server, REPORT, new Empty(), TIMEOUT);
+    return call(rpc, server, REPORT, new Empty(), TIMEOUT);
   }
 
   @Override
   public CompletableFuture<Boolean> vote(InetSocketAddress server, String candidate) {
-    return call(server, VOTE, new ServerId(candidate), TIMEOUT).thenApply(Consent::granted);
+    return call(rpc, server, VOTE, new ServerId(candidate), TIMEOUT).thenApply(Consent::granted);
   }
 
   @Override
   public CompletableFuture<Void> release(InetSocketAddress server, String candidate) {
-    return call(server, RELEASE, new ServerId(candidate), TIMEOUT).thenAccept(_ -> {});
+    return call(rpc, server, RELEASE, new ServerId(candidate), TIMEOUT).thenAccept(_ -> {});
   }
 
   @Override
   public CompletableFuture<Boolean> adopt(InetSocketAddress server, String cluster) {
-    return call(server, ADOPT, new Identity(cluster), TIMEOUT).thenApply(Consent::granted);
+    return call(rpc, server, ADOPT, new Identity(cluster), TIMEOUT).thenApply(Consent::granted);
   }
 
   /// Asks the leader to remove a server from the Raft group.
   public CompletableFuture<Void> leave(InetSocketAddress leader, String id) {
-    return call(leader, LEAVE, new ServerId(id), LEAVE_TIMEOUT).thenApply(_ -> null);
+    return call(rpc, leader, LEAVE, new ServerId(id), LEAVE_TIMEOUT).thenApply(_ -> null);
   }
 
   @Override
@@ -174,7 +157,7 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
   @Override
   public CompletableFuture<ChecksumReport> checksums(ClusterMember server) {
     return address(server)
-        .thenCompose(address -> call(address, CHECKSUMS, new Empty(), TIMEOUT))
+        .thenCompose(address -> call(rpc, address, CHECKSUMS, new Empty(), TIMEOUT))
         .thenApply(this::comparable);
   }
 

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.AgentDiagnostics;
@@ -25,8 +24,8 @@ import org.consulkv.node.diagnostics.DiagnosticsCalls.Disk;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Protection;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Replica;
+import org.consulkv.node.router.AgentCalls;
 import org.consulkv.node.router.CallWorkers;
-import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.takeover.ConsulAgentMonitor;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
@@ -37,7 +36,6 @@ import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.operator.ScheduleStatus;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
-import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.jspecify.annotations.Nullable;
 
@@ -101,21 +99,17 @@ public final class DiagnosticsCollector implements Diagnostics {
 
   /// Lets other agents examine this one, if it is a server.
   public void addTo(RpcMethods methods) {
-    server.ifPresent(own ->
-        methods.on(
-            EXAMINE.name(),
-            encoded -> {
-              String token = EXAMINE.decodeRequest(encoded).token();
-              return RpcErrors.translate(() ->
-                  own.gateway()
-                      .authenticate(CallWorkers.envelope(token))
-                      .thenCompose(this::answer));
-            }));
+    server.ifPresent(
+        own -> AgentCalls.serve(methods, EXAMINE, query -> answer(own, query.token())));
   }
 
-  private CompletableFuture<Bytes> answer(Caller caller) {
-    caller.require(Permission.OPERATOR_READ);
-    return ofAgent().thenApply(EXAMINE::encodeResponse);
+  private CompletableFuture<AgentDiagnostics> answer(Server own, String token) {
+    return own.gateway()
+        .authenticate(CallWorkers.envelope(token))
+        .thenCompose(caller -> {
+          caller.require(Permission.OPERATOR_READ);
+          return ofAgent();
+        });
   }
 
   @Override

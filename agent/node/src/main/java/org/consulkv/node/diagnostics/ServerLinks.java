@@ -24,12 +24,13 @@ import org.consulkv.node.cluster.Member;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.diagnostics.Diagnostics.ServerDiagnostics;
-import org.consulkv.node.diagnostics.DiagnosticsCalls.AgentDiagnostics;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.DiagnosticsQuery;
 import org.consulkv.node.diagnostics.DiagnosticsCalls.Link;
+import org.consulkv.node.router.AgentCalls;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.state.codec.CallMethod;
 
 /// Contacts all other servers of the datacenter at the same time.
 ///
@@ -58,11 +59,10 @@ public record ServerLinks(
   CompletableFuture<List<ServerDiagnostics>> examine(String token, Duration timeout) {
     Instant sent = clock.now();
     return callAll(
-        EXAMINE.name(),
-        EXAMINE.encodeRequest(new DiagnosticsQuery(token)),
+        EXAMINE,
+        new DiagnosticsQuery(token),
         timeout,
-        (node, encoded) -> {
-          AgentDiagnostics diagnostics = EXAMINE.decodeResponse(encoded);
+        (node, diagnostics) -> {
           long offset = leastOffsetMillis(sent, diagnostics.timeMillis(), clock.now());
           return new ServerDiagnostics(node, diagnostics, offset, "");
         },
@@ -73,11 +73,11 @@ public record ServerLinks(
   ///
   /// @param answered receives the name of a server and its response
   /// @param failed receives the name of a server and the reason
-  public <T> CompletableFuture<List<T>> callAll(
-      String method,
-      Bytes request,
+  public <Q, R, T> CompletableFuture<List<T>> callAll(
+      CallMethod<Q, R> method,
+      Q request,
       Duration timeout,
-      BiFunction<String, Bytes, T> answered,
+      BiFunction<String, R, T> answered,
       BiFunction<String, String, T> failed) {
     return all(
         others().stream()
@@ -152,11 +152,11 @@ public record ServerLinks(
         : new Connections("", (int) nanos.getCount() + lost, lost, nanos.getMin() / 1000);
   }
 
-  private CompletableFuture<Bytes> callVerified(
-      Member server, String method, Bytes request, Duration timeout) {
+  private <Q, R> CompletableFuture<R> callVerified(
+      Member server, CallMethod<Q, R> method, Q request, Duration timeout) {
     InetSocketAddress address = address(server, serverPort(server));
     return verified.servers().stream().anyMatch(known -> known.address().equals(address))
-        ? rpc.call(address, method, request, timeout)
+        ? AgentCalls.call(rpc, address, method, request, timeout)
         : CompletableFuture.failedFuture(new IOException("it has not answered this agent yet"));
   }
 

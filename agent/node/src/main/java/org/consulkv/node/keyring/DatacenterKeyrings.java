@@ -13,16 +13,17 @@ import org.consulkv.node.cluster.KeyringOperations;
 import org.consulkv.node.cluster.KeyringOperations.KeyringReport;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest;
 import org.consulkv.node.cluster.KeyringOperations.KeyringRequest.KeyringAction;
+import org.consulkv.node.router.AgentCalls;
 import org.consulkv.node.router.CallWorkers;
 import org.consulkv.node.router.RoutedCall;
 import org.consulkv.node.router.Router;
-import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
@@ -49,39 +50,32 @@ public final class DatacenterKeyrings implements KeyringOperations {
 
   /// Registers the handler for calls from other datacenters, which need a token of this one.
   public void addTo(RpcMethods rpc, Server server) {
-    rpc.on(
-        KEYRING.name(),
-        encoded -> {
-          KeyringRequest request = KEYRING.decodeRequest(encoded);
-          var call =
-              new CallAudit.Call(
-                  KEYRING.name(),
-                  Ascii.lower(request.action().name()),
-                  RpcPeer.current(),
-                  request.token(),
-                  List::of);
-          return RpcErrors.translate(() ->
-              rpc.audit()
-                  .run(
-                      call,
-                      trail ->
-                          server
-                              .gateway()
-                              .authenticate(
-                                  CallWorkers.envelope(request.token(), call.peer())
-                                      .auditedBy(trail))
-                              .thenCompose(caller -> answer(caller, request))));
+    AgentCalls.serve(
+        rpc,
+        KEYRING,
+        request -> {
+          RpcPeer peer = RpcPeer.current();
+          Envelope envelope = CallWorkers.envelope(request.token(), peer);
+          String action = Ascii.lower(request.action().name());
+          return rpc.audit()
+              .run(
+                  new CallAudit.Call(KEYRING.name(), action, peer, request.token(), List::of),
+                  trail ->
+                      server
+                          .gateway()
+                          .authenticate(envelope.auditedBy(trail))
+                          .thenCompose(caller -> answer(caller, request)));
         });
   }
 
-  private CompletableFuture<Bytes> answer(Caller caller, KeyringRequest request) {
+  private CompletableFuture<KeyringReport> answer(Caller caller, KeyringRequest request) {
     Access needed = request.action() == KeyringAction.LIST ? Access.READ : Access.WRITE;
     caller.require(Permission.of(Resource.KEYRING, needed));
     if (request.relays() < 0 || request.relays() > KeyringRequest.MAX_RELAYS) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "the relay factor must be at most " + KeyringRequest.MAX_RELAYS);
     }
-    return cluster.keyring(request, false).thenApply(KEYRING::encodeResponse);
+    return cluster.keyring(request, false);
   }
 
   @Override

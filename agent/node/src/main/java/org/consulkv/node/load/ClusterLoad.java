@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.consulkv.node.diagnostics.ServerLinks;
 import org.consulkv.node.load.LoadCalls.CallersQuery;
 import org.consulkv.node.load.LoadCalls.ServerCallers;
+import org.consulkv.node.router.AgentCalls;
 import org.consulkv.node.router.CallWorkers;
-import org.consulkv.node.router.RpcErrors;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
@@ -36,22 +36,18 @@ public record ClusterLoad(String node, Optional<Server> server, ServerLinks link
   /// Lets other agents ask this one, if it is a server.
   public void addTo(RpcMethods methods) {
     server.ifPresent(own ->
-        methods.on(
-            CALLERS.name(),
-            encoded ->
-                RpcErrors.translate(() ->
-                    callers(own, CALLERS.decodeRequest(encoded).token())
-                        .thenApply(found -> CALLERS.encodeResponse(new ServerCallers(found))))));
+        AgentCalls.serve(
+            methods, CALLERS, it -> callers(own, it.token()).thenApply(ServerCallers::new)));
   }
 
   /// @param token needs `operator:read`, which each server checks
   public CompletableFuture<Report> report(String token) {
     CompletableFuture<List<Answer>> others =
         links.callAll(
-            CALLERS.name(),
-            CALLERS.encodeRequest(new CallersQuery(token)),
+            CALLERS,
+            new CallersQuery(token),
             TIMEOUT,
-            (name, encoded) -> new Answer(name, CALLERS.decodeResponse(encoded).callers(), ""),
+            (name, found) -> new Answer(name, found.callers(), ""),
             (name, error) -> new Answer(name, List.of(), error));
     if (server.isEmpty()) {
       return others.thenApply(answers -> sum(answers.stream()));

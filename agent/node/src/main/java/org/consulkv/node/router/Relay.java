@@ -37,11 +37,11 @@ public abstract class Relay implements Forward {
     }
   }
 
-  /// A decoded answer.
+  /// The answer of another agent.
   ///
   /// @param applied the index of the last log entry that the answering server had applied
   /// @param deliver sends the answer to the client
-  public record Answer(long applied, Runnable deliver) {}
+  public record DecodedAnswer(long applied, Runnable deliver) {}
 
   /// @param loop the executor of the request
   /// @param sinceNanos when the request arrived
@@ -55,7 +55,7 @@ public abstract class Relay implements Forward {
   /// Returns the call for the next agent, which must be repeatable exactly if it is a read.
   protected abstract RoutedCall encode(Hop hop);
 
-  protected abstract Answer decode(Hop hop, Bytes answer);
+  protected abstract DecodedAnswer decode(Hop hop, Bytes answer);
 
   /// Sends an error to the client.
   protected abstract void fail(Hop hop, Throwable failure);
@@ -142,7 +142,7 @@ public abstract class Relay implements Forward {
     return router.send(to, call);
   }
 
-  private void deliver(Hop hop, RoutedCall call, Answer answer) {
+  private void deliver(Hop hop, RoutedCall call, DecodedAnswer answer) {
     if (hop.isToLeader() && !hop.isRead() && !call.repeatable()) {
       AsyncErrors.whenDone(
           readYourWrites.reached(answer.applied()), (_, _) -> attempt(hop, answer.deliver()));

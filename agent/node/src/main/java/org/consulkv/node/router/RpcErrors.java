@@ -45,8 +45,9 @@ public final class RpcErrors {
   }
 
   static RunningCall translated(CompletableFuture<Bytes> answer, RunningCall result) {
-    var _ =
-        answer.whenComplete((bytes, failure) -> {
+    AsyncErrors.whenDone(
+        answer,
+        (bytes, failure) -> {
           if (failure == null) {
             result.complete(bytes);
           } else {

@@ -19,8 +19,8 @@ import org.consulkv.node.cluster.Member;
 import org.consulkv.node.cluster.MemberTags;
 import org.consulkv.node.cluster.ServerDirectory;
 import org.consulkv.node.cluster.ServerInfo;
+import org.consulkv.node.router.AgentCalls;
 import org.consulkv.node.router.CallWorkers;
-import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.takeover.TakeoverCalls.ServerState;
 import org.consulkv.node.takeover.TakeoverCalls.Settings;
 import org.consulkv.node.takeover.TakeoverCalls.TakeoverRequest;
@@ -93,19 +93,17 @@ public record Takeover(
       CallMethod<TakeoverRequest, ServerState> method,
       Permission permission,
       Supplier<ServerState> action) {
-    methods.on(
-        method.name(),
-        encoded -> {
-          String token = method.decodeRequest(encoded).token();
-          return RpcErrors.translate(() ->
-              server
-                  .gateway()
-                  .authenticate(CallWorkers.envelope(token))
-                  .thenCompose(caller -> {
-                    caller.require(permission);
-                    return completedFuture(method.encodeResponse(action.get()));
-                  }));
-        });
+    AgentCalls.serve(
+        methods,
+        method,
+        request ->
+            server
+                .gateway()
+                .authenticate(CallWorkers.envelope(request.token()))
+                .thenApply(caller -> {
+                  caller.require(permission);
+                  return action.get();
+                }));
   }
 
   /// Asks all servers, and contacts those of Consul. The future does not fail.
@@ -255,12 +253,8 @@ public record Takeover(
     if (MemberTags.takeover(other.tags()).isEmpty()) {
       return completedFuture(new Answer(other.name(), null, "consul_clients.enabled is not set"));
     }
-    return rpc.call(
-            other.address(),
-            method.name(),
-            method.encodeRequest(new TakeoverRequest(token)),
-            TIMEOUT)
-        .thenApply(encoded -> new Answer(other.name(), method.decodeResponse(encoded), ""))
+    return AgentCalls.call(rpc, other.address(), method, new TakeoverRequest(token), TIMEOUT)
+        .thenApply(state -> new Answer(other.name(), state, ""))
         .exceptionally(failure ->
             new Answer(
                 other.name(), null, String.valueOf(AsyncErrors.cause(failure).getMessage())));

@@ -6,12 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AutoEncryptConfig;
 import org.consulkv.config.ConfigException;
 import org.consulkv.config.NodeConfig;
+import org.consulkv.node.router.AgentCalls;
 import org.consulkv.node.router.CallWorkers;
-import org.consulkv.node.router.RpcErrors;
 import org.consulkv.node.tls.AutoEncryptCalls.SignRequest;
 import org.consulkv.node.tls.AutoEncryptCalls.SignResponse;
 import org.consulkv.pki.CertificateRequest;
@@ -57,16 +56,14 @@ public final class AutoEncryptHandler {
 
   public void addTo(RpcMethods methods) {
 
-    methods
-        .openTo(CallerRole.ANONYMOUS)
-        .on(SIGN.name(), request -> RpcErrors.translate(() -> answer(methods.audit(), request)));
+    AgentCalls.serve(methods.openTo(CallerRole.ANONYMOUS), SIGN, it -> answer(methods.audit(), it));
   }
 
-  private CompletableFuture<Bytes> answer(CallAudit audit, Bytes encoded) {
+  private CompletableFuture<SignResponse> answer(CallAudit audit, SignRequest request) {
     if (!tls.autoEncrypt().allowTls()) {
       throw refused("auto_encrypt.allow_tls is not set on this server");
     }
-    SignRequest request = SIGN.decodeRequest(encoded);
+
     Envelope envelope = CallWorkers.envelope(request.token());
     return audit.run(
         new CallAudit.Call(
@@ -83,7 +80,7 @@ public final class AutoEncryptHandler {
   }
 
   /// Callers are anonymous, so their names are looked at only if they have the permission.
-  private CompletableFuture<Bytes> answer(Caller caller, SignRequest request) {
+  private CompletableFuture<SignResponse> answer(Caller caller, SignRequest request) {
     caller.require(CertificateAuthority.Sign.permission(request.node()));
     try {
       requireValidNames(request);
@@ -100,8 +97,7 @@ public final class AutoEncryptHandler {
         .thenApply(signed -> {
           LOG.atInfo().addKeyValue("node", request.node()).log("issued a certificate");
           boolean verifyHostname = tls.calls().map(RpcTls::serverName).isPresent();
-          return SIGN.encodeResponse(
-              new SignResponse(signed.certificate(), signed.root(), verifyHostname));
+          return new SignResponse(signed.certificate(), signed.root(), verifyHostname);
         });
   }
 

@@ -98,10 +98,10 @@ final class CallForwarder extends Relay {
   }
 
   @Override
-  protected Answer decode(Hop hop, Bytes answer) {
+  protected DecodedAnswer decode(Hop hop, Bytes answer) {
     ConsulReply reply = ConsulCalls.CALL.decodeResponse(answer);
     Bytes body = body(reply);
-    return new Answer(reply.applied(), () -> call.succeed(body));
+    return new DecodedAnswer(reply.applied(), () -> call.succeed(body));
   }
 
   @Override

@@ -179,9 +179,9 @@ public final class RequestForwarder implements Forwarder {
     }
 
     @Override
-    protected Answer decode(Hop hop, Bytes answer) {
+    protected DecodedAnswer decode(Hop hop, Bytes answer) {
       ForwardedResponse response = ForwardedResponse.decode(answer);
-      return new Answer(response.applied(), () -> deliver(hop, response));
+      return new DecodedAnswer(response.applied(), () -> deliver(hop, response));
     }
 
     /// If the response is too long for a message, the request is repeated as a stream, without
