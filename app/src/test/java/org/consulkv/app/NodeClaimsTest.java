@@ -29,6 +29,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcTls;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.fence.RenewFence;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
 import org.consulkv.server.keyvalue.keycheck.MoveChecks;
@@ -230,8 +231,10 @@ class NodeClaimsTest {
           case "node.fence" ->
               OperationFrames.request(KeyCheckCalls.FENCE, new RenewFence(node), "root");
           default ->
-              MaintenanceCalls.REDEEM.encodeRequest(
-                  new MaintenanceCalls.Redemption(node, "ticket", false, "", false, false, "root"));
+              OperationFrames.request(
+                  MaintenanceCalls.REDEEM,
+                  new Maintenance.Redeem(node, "ticket", false, "", false),
+                  "root");
         };
     String answer = call(method, request, keys(caller));
     // A remote operation reports its denial in the reply.

@@ -73,8 +73,7 @@ class RpcPermissionsTest {
           "cluster.checksums",
           "cluster.identity",
           "consul.call",
-          "consul.snapshot",
-          "maintenance.server-redeem");
+          "consul.snapshot");
 
   private static final String GOSSIP_KEY = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
   private static final String READ_KEY = "key \"key\" { policy = \"read\" }";
@@ -128,11 +127,6 @@ class RpcPermissionsTest {
               answer -> !answer.startsWith(REFUSED));
       case "vitals.examine" ->
           new Call("operator = \"read\"", secret -> message(1, secret), "ca.pem");
-      case "maintenance.redeem" ->
-          new Call(
-              "node \"n\" { policy = \"write\" }",
-              secret -> message(1, "n", 2, "ticket", 7, secret),
-              String::isEmpty);
 
       case "auto-encrypt.sign" ->
           new Call(

@@ -25,6 +25,7 @@ import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.lifecycle.AgentDependencies;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.load.ClusterLoad;
+import org.consulkv.node.maintenance.MaintenanceRelay;
 import org.consulkv.node.metrics.CounterMetric;
 import org.consulkv.node.metrics.GaugeMetric;
 import org.consulkv.node.metrics.Metrics;
@@ -198,7 +199,7 @@ record ClusterNode(
     var operations = new Cluster(router, server, methods, CallWorkers::of);
     operations.add(NodeCatalog.OPERATIONS);
     operations.add(NodeKeyChecks.operations(claims));
-    operations.add(List.of(RemoteTokens.OPERATION));
+    operations.add(List.of(RemoteTokens.OPERATION, MaintenanceRelay.operation(claims)));
     operations.add(AclReplication.OPERATIONS);
     operations.add(QueryFailover.OPERATIONS);
     return operations;

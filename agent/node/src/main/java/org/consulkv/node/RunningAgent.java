@@ -120,12 +120,11 @@ public final class RunningAgent implements Agent {
         new MaintenanceRelay(
             cluster,
             local.registrations(),
-            node.router(),
-            node.server(),
+            node.operations(),
             node.tokens()::agent,
             dependencies.timers(),
             dependencies.randomSource());
-    maintenance.start(cluster, node.rpcMethods(), node.claims());
+    maintenance.start(cluster, node.server());
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));

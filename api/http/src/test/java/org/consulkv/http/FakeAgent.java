@@ -137,8 +137,18 @@ final class FakeAgent implements Agent {
     server.ifPresent(it ->
         it.provide(
             Maintenance.Agents.class,
-            change ->
-                CompletableFuture.runAsync(() -> registrations.maintain(change), Runnable::run)));
+            new Maintenance.Agents() {
+              @Override
+              public CompletableFuture<Void> send(Maintenance.Change change) {
+                return CompletableFuture.runAsync(
+                    () -> registrations.maintain(change), Runnable::run);
+              }
+
+              @Override
+              public List<Maintenance.Change> redeem(Maintenance.Redeem call) {
+                return List.of(); // it issues no tickets
+              }
+            }));
   }
 
   /// Access control is enabled where the server has it.

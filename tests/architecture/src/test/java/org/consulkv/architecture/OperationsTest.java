@@ -118,8 +118,6 @@ class OperationsTest {
               "reads the body of its request as a stream",
           "server.keyvalue.kv.KvSync", "reads the body of its request as a stream",
           "server.discovery.catalog.CatalogLookup", "runs the lookup of a DNS query",
-          "server.discovery.catalog.Maintenance$Redeem",
-              "authorizes the use of a ticket of this agent",
           "server.engine.operation.RequirePermission",
               "is never sent, and a permission is a function");
 

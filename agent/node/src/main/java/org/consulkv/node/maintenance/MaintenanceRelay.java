@@ -6,32 +6,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.cluster.ClusterMembership;
 import org.consulkv.node.local.Registrations;
-import org.consulkv.node.maintenance.MaintenanceCalls.Redemption;
-import org.consulkv.node.maintenance.MaintenanceCalls.TicketContent;
-import org.consulkv.node.router.CallWorkers;
-import org.consulkv.node.router.RoutedCall;
-import org.consulkv.node.router.Router;
-import org.consulkv.node.router.RpcErrors;
-import org.consulkv.node.tls.NodeClaims;
+import org.consulkv.node.router.Cluster;
+import org.consulkv.node.router.RemoteOperation;
 import org.consulkv.ports.AsyncErrors;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.ports.rpc.CallerRole;
-import org.consulkv.ports.rpc.RpcException;
-import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.Maintenance.Change;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.state.codec.CallMethod;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +38,7 @@ public final class MaintenanceRelay implements Maintenance.Agents {
 
   private final String node;
   private final Registrations registrations;
-  private final Router router;
-  private final Optional<Server> server;
+  private final Cluster operations;
   private final Supplier<String> token;
   private final Tickets tickets;
 
@@ -62,32 +49,40 @@ public final class MaintenanceRelay implements Maintenance.Agents {
   public MaintenanceRelay(
       ClusterMembership cluster,
       Registrations registrations,
-      Router router,
-      Optional<Server> server,
+      Cluster operations,
       Supplier<String> token,
       Timers timers,
       RandomSource randomSource) {
     node = cluster.self().name();
     this.registrations = registrations;
-    this.router = router;
-    this.server = server;
+    this.operations = operations;
     this.token = token;
     tickets =
         new Tickets(
             (to, ticket) -> cluster.query(to, QUERY, Bytes.utf8(ticket)), timers, randomSource);
   }
 
-  /// Starts to accept tickets and, on a server, the calls that redeem them.
-  public void start(ClusterMembership cluster, RpcMethods methods, Optional<NodeClaims> claims) {
+  /// Declares the operation with which an agent fetches a change and confirms it.
+  ///
+  /// @param claims checks that a caller may act for the node with a name
+  public static RemoteOperation<?, ?> operation(RemoteOperation.Guard<String> claims) {
+    return RemoteOperation.action(MaintenanceCalls.REDEEM)
+        .internal()
+        .with(RemoteOperation.Trait.TRUSTS_SERVERS, RemoteOperation.Trait.IDEMPOTENT)
+        .guardedBy((call, peer, audit) -> claims.check(call.node(), peer, audit))
+        .within(Tickets.TIMEOUT)
+        .shortResult();
+  }
+
+  /// Starts to accept tickets and, on a server, to issue them.
+  public void start(ClusterMembership cluster, Optional<Server> server) {
     server.ifPresent(it -> it.provide(Maintenance.Agents.class, this));
     cluster.onQuery(QUERY, this::received);
-    if (claims.isPresent()) {
-      serve(
-          methods,
-          MaintenanceCalls.REDEEM,
-          claimed -> claims.get().requireClientAgent(RpcPeer.current(), claimed, AuditTrail.NONE));
-      serve(methods.openTo(CallerRole.SERVER), MaintenanceCalls.SERVER_REDEEM, _ -> {});
-    }
+  }
+
+  @Override
+  public List<Change> redeem(Maintenance.Redeem call) {
+    return tickets.redeem(call);
   }
 
   @Override
@@ -131,71 +126,7 @@ public final class MaintenanceRelay implements Maintenance.Agents {
 
   /// Blocks. A server needs no token: the caller of the change was authorized for it.
   private List<Change> call(String ticket, boolean done, String error, boolean notFound) {
-    if (server.isPresent()) {
-      var call = new Redemption(node, ticket, done, error, notFound, false, "");
-      return onLeader(MaintenanceCalls.SERVER_REDEEM, call).join().changes();
-    }
-    var call = new Redemption(node, ticket, done, error, notFound, false, token.get());
-    Bytes answer = router.toServer(routed(MaintenanceCalls.REDEEM, call)).join();
-    return MaintenanceCalls.REDEEM.decodeResponse(answer).changes();
-  }
-
-  private void serve(
-      RpcMethods methods,
-      CallMethod<Redemption, TicketContent> method,
-      Consumer<String> requireNode) {
-    methods.on(
-        method.name(),
-        request ->
-            RpcErrors.translate(() -> {
-              Redemption call = method.decodeRequest(request);
-              requireNode.accept(call.node());
-              return onLeader(method, call).thenApply(method::encodeResponse);
-            }));
-  }
-
-  private CompletableFuture<TicketContent> onLeader(
-      CallMethod<Redemption, TicketContent> method, Redemption call) {
-    if (router.leads()) {
-      return redeem(method, call);
-    }
-    if (call.onlyLeader()) {
-      return CompletableFuture.failedFuture(
-          new RpcException(RpcException.Reason.NO_LEADER, "not the leader"));
-    }
-    var forwarded =
-        new Redemption(
-            call.node(),
-            call.ticket(),
-            call.done(),
-            call.error(),
-            call.notFound(),
-            true,
-            call.token());
-    return router
-        .toLeader(routed(method, forwarded))
-        .thenCompose(answer ->
-            answer
-                .map(bytes -> CompletableFuture.completedFuture(method.decodeResponse(bytes)))
-                .orElseGet(() -> redeem(method, call)));
-  }
-
-  private CompletableFuture<TicketContent> redeem(
-      CallMethod<Redemption, TicketContent> method, Redemption call) {
-    if (method.equals(MaintenanceCalls.SERVER_REDEEM)) {
-      return CompletableFuture.completedFuture(new TicketContent(tickets.redeem(call)));
-    }
-    return server
-        .orElseThrow()
-        .gateway()
-        .execute(
-            CallWorkers.envelope(call.token()),
-            new Maintenance.Redeem(call.node(), () -> tickets.redeem(call)))
-        .thenApply(TicketContent::new);
-  }
-
-  private RoutedCall routed(CallMethod<Redemption, TicketContent> method, Redemption call) {
-    return new RoutedCall(
-        method.name(), method.encodeRequest(call), true, Tickets.TIMEOUT, router.nanos());
+    var call = new Maintenance.Redeem(node, ticket, done, error, notFound);
+    return operations.execute(call, token.get()).join().changes();
   }
 }

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.node.maintenance.MaintenanceCalls.Redemption;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.Maintenance.Change;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -61,7 +61,7 @@ final class Tickets {
 
   /// Returns the change to the first call for a ticket, and takes the result from the second. The
   /// caller must be authorized for the node that it names.
-  List<Change> redeem(Redemption call) {
+  List<Change> redeem(Maintenance.Redeem call) {
     Open found;
     synchronized (this) {
       found = open.get(call.ticket());

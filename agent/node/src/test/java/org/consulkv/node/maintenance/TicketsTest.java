@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.node.maintenance.MaintenanceCalls.Redemption;
+import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.discovery.catalog.Maintenance.Change;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -22,7 +22,7 @@ class TicketsTest {
           (node, ticket) -> node.equals("n") && sent.add(ticket), time, new SeededRandomSource(1));
 
   private List<Change> redeem(String node, boolean done) {
-    return tickets.redeem(new Redemption(node, sent.getLast(), done, "", false, false, ""));
+    return tickets.redeem(new Maintenance.Redeem(node, sent.getLast(), done, "", false));
   }
 
   private static String failure(CompletableFuture<Void> result) {

@@ -137,10 +137,6 @@ class CallBoundsTest {
           withDigest(operation(method), i -> Message.of(1, Message.of(1, uuid(i)), 2, HASH));
       case "config.changes" ->
           withDigest(operation(method), i -> Message.of(2, Integer.toString(i, 36), 3, HASH));
-      case "maintenance.redeem" ->
-          Example.of(
-              "node \"load-1\" {policy=\"write\"}",
-              secret -> Message.of(1, "load-1", 2, "ticket", 4, "error", 7, secret));
 
       case "auto-encrypt.sign" ->
           Example.of(

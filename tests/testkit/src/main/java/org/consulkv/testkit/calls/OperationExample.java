@@ -85,6 +85,7 @@ public record OperationExample(
           case "key-checks.report" ->
               action(ownNode, "", 1, node, 2, Message.of(1, "id", 2, "passing", 3, "output"));
           case "key-checks.move" -> action(ownNode, "", 1, "former", 2, node);
+          case "maintenance.redeem" -> action(ownNode, "", 1, node, 2, "ticket", 4, "error");
           case "members.is-agent" -> action("operator = \"write\"", "", 1, node);
           case "node.fence" -> action(ownNode, "", 1, node);
           case "query.execute" -> read(READ, ADDRESS, 1, "q", 2, Message.of());

@@ -3,7 +3,6 @@ package org.consulkv.server.discovery.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -70,6 +69,9 @@ public final class Maintenance {
     /// Completes when the node's agent has made and saved the change, or fails with an
     /// [ApiException]. Does not block.
     CompletableFuture<Void> send(Change change);
+
+    /// Answers an authorized call of an agent. Does not block.
+    List<Change> redeem(Redeem call);
   }
 
   /// Begins or ends maintenance: first on the node's agent, if it has one, and then in the catalog.
@@ -177,16 +179,29 @@ public final class Maintenance {
     }
   }
 
-  /// Gives an agent the change that waits for it, or takes its result.
-  public record Redeem(String node, Supplier<List<Change>> ticket) implements Action<List<Change>> {
+  /// @param changes one; none for the second call, and if the ticket is not valid
+  public record TicketContent(List<Change> changes) {
+    public TicketContent {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /// Gives an agent the change that waits for it on the leader, or takes its result.
+  ///
+  /// @param done whether this is the second call, which has the result
+  /// @param error why the change failed; empty if it was made
+  /// @param notFound whether it failed because the agent does not have the instance
+  public record Redeem(String node, String ticket, boolean done, String error, boolean notFound)
+      implements Action<TicketContent> {
     @Override
     public Permission permission(Context context) {
       return Permission.of(Resource.NODE, Access.WRITE, node);
     }
 
     @Override
-    public CompletableFuture<List<Change>> run(Context context) {
-      return CompletableFuture.completedFuture(ticket.get());
+    public CompletableFuture<TicketContent> run(Context context) {
+      List<Change> changes = context.capability(Agents.class).redeem(this);
+      return CompletableFuture.completedFuture(new TicketContent(changes));
     }
   }
 }
