@@ -26,6 +26,7 @@ import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.permission.TokenSource;
 
 /// A running agent, either a server or a client agent.
 ///
@@ -72,6 +73,9 @@ public interface Agent extends AutoCloseable {
 
   /// The tokens that this agent uses for its own calls.
   AgentTokens tokens();
+
+  /// Resolves the tokens of callers.
+  TokenSource tokenSource();
 
   /// Whether this server still lacks the tokens that `secure` creates in a new cluster.
   default boolean awaitsInitialTokens() {

@@ -65,6 +65,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rpcMethods the methods for calls from other agents, which only call servers
 /// @param operations runs the operations that this agent starts by itself
 /// @param tokens the tokens that this agent uses for its own calls
+/// @param tokenSource resolves the tokens of callers
 record ClusterNode(
     @Nullable ServerNode serverNode,
     Optional<NodeClaims> claims,
@@ -74,7 +75,8 @@ record ClusterNode(
     Router router,
     Cluster operations,
     ReloadableConfig reloadable,
-    AgentTokens tokens)
+    AgentTokens tokens,
+    TokenSource tokenSource)
     implements AutoCloseable {
   /// @param fatal receives the error that stopped a server's log permanently
   /// @throws AgentException if a server's port is in use, its directory cannot be used, or the
@@ -152,7 +154,8 @@ record ClusterNode(
         router,
         operations,
         reloadable,
-        tokens);
+        tokens,
+        server.tokens());
   }
 
   private static ClusterNode client(
@@ -188,7 +191,8 @@ record ClusterNode(
         router,
         operations,
         reloadable,
-        tokens);
+        tokens,
+        new RemoteTokens(operations, config.acl()));
   }
 
   private static Cluster operations(
@@ -253,13 +257,10 @@ record ClusterNode(
     return reloadable.agentTls();
   }
 
-  /// Creates a resolver for the tokens of callers; empty without access control.
-  Optional<TokenSource> newTokenSource(AclConfig acl) {
-    if (!acl.enabled()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        serverNode == null ? new RemoteTokens(operations, acl) : serverNode.server().tokens());
+  /// Creates a resolver without cached answers; empty without access control.
+  private Optional<TokenSource> newTokenSource(AclConfig acl) {
+    return Optional.of(serverNode == null ? new RemoteTokens(operations, acl) : tokenSource)
+        .filter(_ -> acl.enabled());
   }
 
   private Optional<ModeController> modeController() {

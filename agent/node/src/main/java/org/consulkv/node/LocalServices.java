@@ -124,7 +124,7 @@ final class LocalServices implements AutoCloseable {
                     state,
                     CatalogCheckSource.of(
                         operations, dependencies.timers(), dependencies.randomSource()),
-                    node.newTokenSource(config.acl()),
+                    Optional.of(node.tokenSource()).filter(_ -> config.acl().enabled()),
                     node.tokens()::agent,
                     dependencies.timers()),
                 listener,

@@ -50,6 +50,7 @@ import org.consulkv.node.tls.AgentTls;
 import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
+import org.consulkv.server.engine.permission.TokenSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -354,6 +355,11 @@ public final class RunningAgent implements Agent {
   @Override
   public boolean awaitsInitialTokens() {
     return !dependencies.tokensCreated().toCompletableFuture().isDone();
+  }
+
+  @Override
+  public TokenSource tokenSource() {
+    return node.tokenSource();
   }
 
   @Override

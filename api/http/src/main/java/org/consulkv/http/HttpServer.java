@@ -70,7 +70,6 @@ import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.turns.WorkerThreads;
 import org.consulkv.node.Agent;
 import org.consulkv.node.acl.Authenticator;
-import org.consulkv.node.acl.RemoteTokens;
 import org.consulkv.node.cache.ViewReads;
 import org.consulkv.node.lifecycle.StartRollback;
 import org.consulkv.node.metrics.CounterMetric;
@@ -85,7 +84,6 @@ import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
-import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -206,10 +204,7 @@ public final class HttpServer implements AutoCloseable {
         new Authenticator(
             agentConfig.acl().enabled()
                 || agent.server().filter(it -> it.config().acl().enabled()).isPresent(),
-            agent
-                .server()
-                .<TokenSource>map(Server::tokens)
-                .orElseGet(() -> new RemoteTokens(agent.cluster(), agentConfig.acl())),
+            agent.tokenSource(),
             agent.tokens(),
             agentConfig.acl(),
             config.nodeName());

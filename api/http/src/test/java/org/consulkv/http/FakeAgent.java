@@ -60,6 +60,7 @@ import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
+import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -69,6 +70,7 @@ final class FakeAgent implements Agent {
   private final AgentConfig config;
   private final Optional<Server> server;
   private final AgentTokens tokens;
+  private final TokenSource tokenSource;
   private final LocalState local;
   private final Router router;
   private final RpcMethods rpc = new RpcMethods();
@@ -95,6 +97,10 @@ final class FakeAgent implements Agent {
     cluster = new Cluster(router, server, rpc, CallWorkers::of);
     cluster.add(QueryFailover.OPERATIONS);
     cluster.add(List.of(RemoteTokens.OPERATION));
+    tokenSource =
+        server
+            .<TokenSource>map(Server::tokens)
+            .orElseGet(() -> new RemoteTokens(cluster, config.acl()));
     tokens = new AgentTokens(acl(config.acl(), server), Optional.empty());
     var clock = new SystemClock();
     var randomSource = new SystemRandomSource();
@@ -197,6 +203,11 @@ final class FakeAgent implements Agent {
   @Override
   public RpcMethods rpc() {
     return rpc;
+  }
+
+  @Override
+  public TokenSource tokenSource() {
+    return tokenSource;
   }
 
   @Override

@@ -57,9 +57,6 @@ public final class RemoteTokens implements TokenSource {
 
   private static final int MOST_TOKENS = 10_000;
 
-  /// The HTTP API and the other components of an agent each have an instance.
-  private static final int CACHES = 2;
-
   /// The memory of an entry without its rules.
   private static final int ENTRY_BYTES = 256;
 
@@ -69,7 +66,7 @@ public final class RemoteTokens implements TokenSource {
   private final long ttlNanos;
 
   private final BoundedCache<String, Known> known =
-      new BoundedCache<>(() -> HeapShare.REMOTE_TOKENS.bytes() / CACHES, MOST_TOKENS);
+      new BoundedCache<>(HeapShare.REMOTE_TOKENS::bytes, MOST_TOKENS);
 
   /// A server's answer: the permissions of the token; empty if there is no such token.
   ///

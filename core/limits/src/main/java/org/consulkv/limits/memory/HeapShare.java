@@ -47,7 +47,7 @@ public enum HeapShare {
   /// Tokens that the primary datacenter has resolved.
   PRIMARY_TOKENS(Scope.AGENT, 256, 0),
 
-  /// Tokens that a server of this datacenter has resolved. A client agent has two such caches.
+  /// Tokens that a server of this datacenter has resolved.
   REMOTE_TOKENS(Scope.AGENT, 512, 32),
 
   /// Encoded responses to reads, with their queries.
