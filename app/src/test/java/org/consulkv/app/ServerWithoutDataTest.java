@@ -180,8 +180,8 @@ class ServerWithoutDataTest {
         var client = agent("client", ACL + joining(old))) {
       Await.until(() -> old.put("/v1/catalog/register?token=root", WEB).equals("200 true"));
       Await.until(() -> lookUp(client, "web").equals(List.of("10.0.0.1")));
-      String nodes = "/v1/catalog/nodes?stale&token=root";
-      assertThat(client.get(nodes)).contains("10.0.0.1");
+      String instances = "/v1/catalog/service/web?stale&token=root";
+      assertThat(client.get(instances)).contains("10.0.0.1");
       Await.until(() -> client.get("/v1/agent/self?token=root").startsWith("200"));
       old.stop();
 
@@ -190,7 +190,7 @@ class ServerWithoutDataTest {
 
         assertThat(lookUp(client, "typo")).containsExactly(SERVFAIL);
         assertThat(lookUp(client, "web")).containsExactly("10.0.0.1");
-        assertThat(client.get(nodes)).contains("10.0.0.1");
+        assertThat(client.get(instances)).contains("10.0.0.1");
       }
     }
   }

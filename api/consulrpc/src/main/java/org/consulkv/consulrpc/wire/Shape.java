@@ -2,7 +2,6 @@ package org.consulkv.consulrpc.wire;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /// The type of a MessagePack value. It separates text from bytes and times, durations from numbers,
 /// and names a map's fields. [Shapes] has those of Consul's protocol.
@@ -33,12 +32,5 @@ public sealed interface Shape {
   /// @param hidden the fields that the HTTP API does not accept
   /// @param values for some fields, the only texts that an element of a list in a reply may have
   record Struct(Map<String, Shape> fields, Set<String> hidden, Map<String, Set<String>> values)
-      implements Shape {
-    /// The same with another shape for one field.
-    public Struct with(String name, Shape shape) {
-      Map<String, Shape> changed = new TreeMap<>(fields);
-      changed.put(name, shape);
-      return new Struct(changed, hidden, values);
-    }
-  }
+      implements Shape {}
 }

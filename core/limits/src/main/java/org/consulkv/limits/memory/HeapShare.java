@@ -54,7 +54,7 @@ public enum HeapShare {
   RESPONSES(Scope.AGENT, 64, 64, 64),
 
   /// The cache of reads: all views of a client agent, and those of other datacenters on a server.
-  CACHE(Scope.AGENT, 128, 8),
+  CACHE(Scope.AGENT, 128, 9),
   /// The ids of the rows of the views that a server sends, and of their recent changes.
   VIEW_HISTORY(Scope.AGENT, 128, 0),
 

@@ -220,11 +220,6 @@ public final class ReadBarrier implements ReplicaStatus {
   }
 
   @Override
-  public long restoreIndex() {
-    return store.snapshot().restoreIndex();
-  }
-
-  @Override
   public long generation() {
     return store.generation();
   }

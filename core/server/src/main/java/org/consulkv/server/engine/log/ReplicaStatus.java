@@ -34,9 +34,6 @@ public interface ReplicaStatus {
   /// The index of the state.
   long index();
 
-  /// The index of the last restore of a snapshot.
-  long restoreIndex();
-
   /// Changes whenever the state is replaced as a whole.
   long generation();
 

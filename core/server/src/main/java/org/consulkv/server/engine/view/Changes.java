@@ -7,8 +7,4 @@ import org.consulkv.base.binary.Bytes;
 ///
 /// @param changed the rows that are new or different
 /// @param removed the ids of the rows that are gone
-public record Changes<E>(List<E> changed, List<Bytes> removed) {
-  public boolean isEmpty() {
-    return changed.isEmpty() && removed.isEmpty();
-  }
-}
+public record Changes<E>(List<E> changed, List<Bytes> removed) {}

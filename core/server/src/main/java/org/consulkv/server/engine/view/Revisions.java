@@ -175,11 +175,6 @@ final class Revisions {
     return revision;
   }
 
-  <E> Changes<E> changesSince(Revisions earlier, List<E> rows) {
-    return changesSince(earlier.position, rows)
-        .orElseGet(() -> changes(differences(earlier), rows));
-  }
-
   private <E> Changes<E> changes(Map<Bytes, OptionalLong> touched, List<E> rows) {
     List<E> changed = new ArrayList<>();
     List<Bytes> removed = new ArrayList<>();

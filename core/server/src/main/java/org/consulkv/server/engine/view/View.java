@@ -157,11 +157,6 @@ public final class View<E> {
     return isDigest.test(head.digest) ? Optional.of(head.position) : revisions.latestWith(isDigest);
   }
 
-  /// The differences to any earlier view of the same subject and timeline.
-  public Changes<E> changesSince(View<E> earlier) {
-    return revisions.changesSince(earlier.revisions, rows);
-  }
-
   /// Computes something once for all users of this view, such as the encoding of changes. Only the
   /// results for a few keys are kept.
   public <T> T shared(Object key, Class<T> type, Supplier<T> compute) {
