@@ -107,26 +107,55 @@ class CachedRoutesTest {
   void aDeletedTokenGetsNoLastKnownAnswerAfterAnyDenial(String denied) throws Exception {
     try (TestAgent server = server();
         TestAgent client = client(server)) {
-      server.put(
-          "/v1/acl/policy",
-          "{\"Name\":\"read\",\"Rules\":\"key_prefix \\\"\\\" { policy = \\\"read\\\" }\"}");
-      server.put(
-          "/v1/acl/token",
-          "{\"AccessorID\":\"%s\",\"SecretID\":\"%s\",\"Policies\":[{\"Name\":\"read\"}]}"
-              .formatted(READER.replace('a', 'b'), READER));
+      createReader(server);
       awaitServer(client);
       List<String> reads =
           List.of(
               "/v1/kv/app/a?stale&token=" + READER, "/v1/kv/app/a?stale&details&token=" + READER);
       assertThat(reads).allMatch(read -> client.get(read).startsWith("200"));
 
-      server.answer("DELETE", "/v1/acl/token/" + READER.replace('a', 'b'), "");
+      deleteReader(server);
       assertThat(client.get(denied + "token=" + READER)).startsWith("403");
       Await.until(() -> client.agent.views().size() == 0);
       stop(server, client);
 
       assertThat(reads).allMatch(read -> client.get(read).startsWith("500"));
     }
+  }
+
+  @Test
+  void aDenialAlsoEndsTheViewsThatWereSavedBeforeARestart() throws Exception {
+    String read = "/v1/catalog/services?stale&token=" + READER;
+    try (TestAgent server = server()) {
+      createReader(server);
+      try (TestAgent client = client(server)) {
+        awaitServer(client);
+        assertThat(client.get(read)).startsWith("200");
+      }
+      deleteReader(server);
+      try (TestAgent restarted = client(server)) {
+        awaitServer(restarted);
+        assertThat(restarted.agent.views().size()).isOne();
+
+        assertThat(restarted.get("/v1/kv/app/a?token=" + READER)).startsWith("403");
+
+        Await.until(() -> restarted.agent.views().size() == 0);
+      }
+    }
+  }
+
+  private static void createReader(TestAgent server) {
+    server.put(
+        "/v1/acl/policy",
+        "{\"Name\":\"read\",\"Rules\":\"key_prefix \\\"\\\" { policy = \\\"read\\\" }\"}");
+    server.put(
+        "/v1/acl/token",
+        "{\"AccessorID\":\"%s\",\"SecretID\":\"%s\",\"Policies\":[{\"Name\":\"read\"}]}"
+            .formatted(READER.replace('a', 'b'), READER));
+  }
+
+  private static void deleteReader(TestAgent server) {
+    server.answer("DELETE", "/v1/acl/token/" + READER.replace('a', 'b'), "");
   }
 
   @Test

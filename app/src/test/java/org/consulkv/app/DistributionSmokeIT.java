@@ -180,7 +180,7 @@ class DistributionSmokeIT {
         serverCommand(),
         () -> withAgent(client, () -> run("sh", "-c", script, consul(), "" + port)));
 
-    assertThat(text(classes)).contains(" org.consulkv.node.sync.RemoteCatalogClient ");
+    assertThat(text(classes)).contains(" org.consulkv.node.sync.NodeCatalog ");
     assertThat(text(classes).lines().filter(NOT_FOR_CLIENT_AGENTS.asPredicate())).isEmpty();
   }
 

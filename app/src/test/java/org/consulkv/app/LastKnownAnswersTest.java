@@ -169,13 +169,11 @@ class LastKnownAnswersTest {
       assertThat(server.put("/v1/kv/config/failing?check=n1/missing", "")).isEqualTo("200 true");
       try (TestAgent client = client(server, settings)) {
         reads.forEach(path -> Await.until(() -> client.get(path).startsWith("200")));
-        assertThat(client.get("/v1/kv/vault/?keys&stale")).contains("vault/key");
         server.stop();
 
         assertThat(reads)
             .map(client::get)
             .allMatch(body -> body.contains("config/port") && !body.contains("failing"));
-        assertThat(client.get("/v1/kv/vault/?keys&stale")).contains("vault/key");
       }
       try (TestAgent restarted = client(server, settings)) {
         assertThat(reads)

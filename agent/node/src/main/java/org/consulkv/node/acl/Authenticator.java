@@ -81,11 +81,6 @@ public final class Authenticator implements TokenSource {
   }
 
   @Override
-  public boolean hasExpired(String secret) {
-    return enabled && source.hasExpired(secret);
-  }
-
-  @Override
   public CompletableFuture<Boolean> confirm(String secret) {
     return source.confirm(secret);
   }

@@ -89,9 +89,6 @@ public final class RemoteTokens implements TokenSource {
 
     private long answeredNanos;
 
-    /// Whether the last token with this secret has expired.
-    private boolean expired;
-
     /// Whether the last call to a server failed, and when.
     private boolean failed;
 
@@ -198,7 +195,6 @@ public final class RemoteTokens implements TokenSource {
     Known token = known.get(secret);
     if (token != null && isPastExpiry(token)) {
       token.answer = new Answer(Optional.empty());
-      token.expired = true;
     }
     return token;
   }
@@ -208,21 +204,6 @@ public final class RemoteTokens implements TokenSource {
         && token.answer.expiresInMillis() > 0
         && Duration.ofNanos(clock.getAsLong() - token.answeredNanos).toMillis()
             >= token.answer.expiresInMillis();
-  }
-
-  /// One answer for each token is enough, because the time of expiry cannot be changed.
-  @Override
-  public boolean hasExpired(String secret) {
-    boolean expired;
-    synchronized (this) {
-      Known token = lookUp(secret);
-      if (token != null && token.answer != null && token.answer.token().isPresent()) {
-        return false;
-      }
-      expired = token != null && token.expired && !(token.failed && downPolicy.equals("allow"));
-    }
-    var _ = refresh(secret);
-    return expired;
   }
 
   private boolean isFresh(Known token) {
@@ -302,7 +283,7 @@ public final class RemoteTokens implements TokenSource {
     if (answer == null) {
       token.failedNanos = clock.getAsLong();
     } else {
-      token.expired = answer.token().isEmpty() && (token.expired || isPastExpiry(token));
+
       token.answer = answer;
       token.answeredNanos = clock.getAsLong();
     }

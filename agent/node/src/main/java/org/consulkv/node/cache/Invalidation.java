@@ -2,12 +2,12 @@ package org.consulkv.node.cache;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.server.engine.view.Provenance;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the views that a reply of a server proves to be outdated. Every reply to an operation of
 /// this agent passes through here, also those of anti-entropy, so an agent learns of these causes
@@ -30,9 +30,9 @@ final class Invalidation {
   /// The latest cluster of each datacenter, with the greatest indexes that it has reported.
   private final Map<String, Provenance> states = new ConcurrentHashMap<>();
 
-  /// The permissions of the last reply for a datacenter and token. They only spare the search for
-  /// outdated views, so they may be forgotten.
-  private final BoundedCache<List<?>, Long> permissions =
+  /// For a datacenter and token, the first reply with its present permissions; those are 0 if the
+  /// token does not exist. Without an entry, the next reply only causes a needless search.
+  private final BoundedCache<List<?>, Provenance> tokens =
       new BoundedCache<>(() -> Long.MAX_VALUE, MAX_TOKENS);
 
   /// Tests a view, which a server has sent with this provenance.
@@ -95,30 +95,28 @@ final class Invalidation {
   /// does not know also loses its views of the others, which may be out of reach.
   Optional<Test> ofToken(String datacenter, Bytes tokenHash, Provenance reply, boolean isRevoked) {
     List<?> token = List.of(datacenter, tokenHash);
-    if (isRevoked) {
-      permissions.remove(token);
-    } else if (reply.permissions() == 0
-        || Objects.equals(permissions.get(token), reply.permissions())) {
+    Provenance known = tokens.get(token);
+    if (reply.cluster() == 0
+        || precedes(reply, known)
+        || (!isRevoked && known != null && known.permissions() == reply.permissions())) {
       return Optional.empty();
-    } else {
-      var _ = permissions.put(token, reply.permissions(), 0);
     }
+    var _ = tokens.put(token, reply, 0);
     return Optional.of((view, sent) ->
         view.tokenHash().equals(tokenHash)
             && (view.datacenter().equals(datacenter)
                 ? sent.cluster() == reply.cluster()
                     && sent.stateIndex() <= reply.stateIndex()
                     && (isRevoked || sent.permissions() != reply.permissions())
-                : isRevoked && reply.cluster() != 0 && datacenter.isEmpty()));
+                : isRevoked && datacenter.isEmpty()));
   }
 
-  /// Whether a server of this datacenter has accepted the token, and nothing has asked since
-  /// whether it still does.
-  boolean beginsRecheck(Bytes tokenHash) {
-    List<?> token = List.of("", tokenHash);
-    boolean isKnown = permissions.peek(token) != null;
-    permissions.remove(token);
-    return isKnown;
+  /// Whether a reply is from before the known change of its token.
+  private static boolean precedes(Provenance reply, @Nullable Provenance change) {
+    return change != null
+        && reply.cluster() == change.cluster()
+        && reply.stateIndex() < change.stateIndex()
+        && reply.permissions() != change.permissions();
   }
 
   /// The latest facts about a datacenter's state; [Provenance#NONE] before its first reply.
@@ -126,11 +124,11 @@ final class Invalidation {
     return states.getOrDefault(datacenter, Provenance.NONE);
   }
 
-  /// Whether a reply that was observed proves no timeline, or one that another has replaced.
-  boolean isObsolete(String datacenter, Provenance reply) {
-    Provenance known = state(datacenter);
+  /// Whether an observed reply must not be cached: it proves no timeline, or it is from before an
+  /// invalidation. A server that is behind, or a reply that was delayed, would undo that.
+  boolean isObsolete(Views.Key view, Provenance reply) {
     return reply.cluster() == 0
-        || reply.cluster() != known.cluster()
-        || reply.restoreIndex() < known.restoreIndex();
+        || olderThan(view.datacenter(), state(view.datacenter()), false).isOutdated(view, reply)
+        || precedes(reply, tokens.peek(List.of(view.datacenter(), view.tokenHash())));
   }
 }

@@ -427,7 +427,7 @@ final class Subscription<E> {
     State<E> previous;
     State<E> current;
     synchronized (this) {
-      if (views.invalidation.isObsolete(key.datacenter(), sent)) {
+      if (views.invalidation.isObsolete(key, sent)) {
         throw NoViewException.outage("the server has an obsolete state");
       }
       previous = state;
@@ -510,8 +510,11 @@ final class Subscription<E> {
     context.count(CounterMetric.CACHE_FETCH_ERROR, 1);
     String reason = String.valueOf(cause.getMessage());
     if (PermissionDeniedException.isDenial(cause)) {
+      boolean hadCopy = state.copy != null;
       close();
-      views.invalidated();
+      if (hadCopy) {
+        views.invalidated();
+      }
       return NoViewException.refused(reason);
     }
     boolean isOutage =

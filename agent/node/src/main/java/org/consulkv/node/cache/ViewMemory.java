@@ -15,7 +15,8 @@ import org.consulkv.limits.cache.BoundedCache;
 ///
 /// - Empty views have one share, of at most an eighth. Any caller can ask for names that do not
 ///   exist.
-/// - The views that DNS reads have one, of which the first half of the memory does not count.
+/// - DNS has one for services and one for other names, of which a client can invent many. The first
+///   quarter of the memory does not count for either.
 /// - Each token has one for its other views.
 ///
 /// Within a share, the views that were not read for the longest time go first.
@@ -34,7 +35,8 @@ final class ViewMemory {
 
   private enum Reserved {
     EMPTY,
-    DNS
+    DNS_SERVICES,
+    DNS_NAMES
   }
 
   ViewMemory(LongSupplier limitBytes) {
@@ -51,10 +53,7 @@ final class ViewMemory {
     }
     long limit = limitBytes.getAsLong();
     long bytes = Math.max(view.bytes(), limit / MAX_VIEWS);
-    Object owner =
-        view.state().isEmpty()
-            ? Reserved.EMPTY
-            : view.isForDns() ? Reserved.DNS : view.key().tokenHash();
+    Object owner = ownerOf(view);
     var share = shares.computeIfAbsent(owner, _ -> new BoundedCache<>(() -> Long.MAX_VALUE));
     var _ = share.put(view, view, bytes);
     view.countIn(share);
@@ -68,10 +67,19 @@ final class ViewMemory {
       evictFrom(
           Collections.max(
               shares.keySet(),
-              Comparator.comparingLong(it -> usedBy(it) - (it == Reserved.DNS ? limit / 2 : 0))),
+              Comparator.comparingLong(it ->
+                  usedBy(it) - (it instanceof Reserved && it != Reserved.EMPTY ? limit / 4 : 0))),
           evicted);
     }
     return evicted;
+  }
+
+  private static Object ownerOf(Subscription<?> view) {
+    if (view.state().isEmpty()) {
+      return Reserved.EMPTY;
+    }
+    Reserved dns = view.canFollow() ? Reserved.DNS_SERVICES : Reserved.DNS_NAMES;
+    return view.isForDns() ? dns : view.key().tokenHash();
   }
 
   private long usedBy(Object owner) {

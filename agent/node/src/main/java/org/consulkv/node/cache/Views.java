@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,6 +73,7 @@ public final class Views implements AutoCloseable {
   private final PeriodicTask expiry;
   private final BoundedCache<String, Bytes> tokenHashes =
       new BoundedCache<>(() -> Long.MAX_VALUE, MAX_TOKEN_HASHES);
+  private final Set<Bytes> rechecking = ConcurrentHashMap.newKeySet();
   private final AtomicLong changes = new AtomicLong();
   private volatile Runnable onInvalidation = () -> {};
   private volatile boolean closed;
@@ -218,15 +220,15 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// Asks a server about a token, after it has denied a forwarded request. The reply shows whether
-  /// the token's views are outdated. If none arrives, any later one for this token does.
+  /// Asks a server about a token that has views, after it has denied a forwarded request. The reply
+  /// shows whether those are outdated.
   public void recheck(String token) {
-    if (token.length() <= AclResolver.MAX_SECRET_LENGTH
-        && invalidation.beginsRecheck(hash(token))) {
-      var _ =
-          context
-              .cluster()
-              .call(new ResolveToken(), CallOptions.of(token, QueryOptions.STALE).withoutHolding());
+    Bytes hash = token.length() > AclResolver.MAX_SECRET_LENGTH ? Bytes.EMPTY : hash(token);
+    if (subscriptions.keySet().stream().anyMatch(key -> key.tokenHash().equals(hash))
+        && rechecking.add(hash)) {
+      CallOptions options = CallOptions.of(token, QueryOptions.STALE).withoutHolding();
+      AsyncErrors.whenDone(
+          context.cluster().call(new ResolveToken(), options), (_, _) -> rechecking.remove(hash));
     }
   }
 

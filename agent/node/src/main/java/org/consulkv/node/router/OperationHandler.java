@@ -112,12 +112,13 @@ final class OperationHandler {
     }
     OperationCall frame = FRAME.decodeRequest(request);
     RpcPeer peer = RpcPeer.current();
-    if (frame.asServer()
-        && !(peer.server()
-            && declared.has(Trait.TRUSTS_SERVERS)
-            && frame.options().datacenter().isEmpty())) {
+    if (frame.asServer() && !(peer.server() && declared.has(Trait.TRUSTS_SERVERS))) {
       throw new RpcException(
           RpcException.Reason.REFUSED, Denial.PHRASE + ": the call needs a token");
+    }
+    // Another datacenter would see a server as the caller, and trust what it claims about its node.
+    if (!frame.options().datacenter().isEmpty() && !declared.isCacheable()) {
+      throw new RpcException(RpcException.Reason.REFUSED, "the call cannot leave its datacenter");
     }
     var running = new RunningCall();
     var origin = new Origin(peer, frame.forwarded(), frame.asServer(), frame.fence(), running);
@@ -160,6 +161,9 @@ final class OperationHandler {
     }
     String token = frame.options().token();
     Envelope envelope = Envelope.of(token, peer, workers.apply(peer)).countedElsewhere();
+    if (!declared.has(Trait.UNLIMITED)) { // a denial here never reaches the limit in admit
+      envelope.limitedAs(declared.method().name(), true);
+    }
     Provenance arrival = server.provenance(null);
     return reportingRevocation(
             server.gateway().execute(envelope, new RequirePermission(permitted)), token, arrival)
@@ -245,7 +249,7 @@ final class OperationHandler {
     return outcome.exceptionallyCompose(failure ->
         CompletableFuture.failedFuture(
             AsyncErrors.cause(failure) instanceof UnknownTokenException
-                    && server.tokens().hasExpired(token)
+                    && !server.tokens().isValid(token)
                 ? new RemoteFailure.Revoked(arrival)
                 : failure));
   }

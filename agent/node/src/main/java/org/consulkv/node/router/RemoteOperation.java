@@ -11,9 +11,11 @@ import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.ConditionalRead;
 import org.consulkv.server.engine.operation.Operation;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.engine.view.ResultSubject;
 import org.consulkv.state.codec.CallMethod;
 import org.jspecify.annotations.Nullable;
 
@@ -145,6 +147,13 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
   /// For an agent's own housekeeping, which is neither audited nor limited.
   public RemoteOperation<O, R> internal() {
     return with(Trait.UNAUDITED, Trait.UNLIMITED);
+  }
+
+  /// Whether agents keep its result, also for other datacenters.
+  boolean isCacheable() {
+    Class<O> type = method.request().type();
+    return ResultSubject.class.isAssignableFrom(type)
+        || ConditionalRead.class.isAssignableFrom(type);
   }
 
   boolean has(Trait trait) {

@@ -99,33 +99,16 @@ class RemoteTokensTest {
     assertThat(tokens.confirm("t")).isCompletedWithValue(false);
   }
 
-  @ParameterizedTest
-  @CsvSource({"extend-cache, true", "async-cache, true", "deny, true", "allow, false"})
-  void learnsWithOneCallWhenTheTokenOfACachedResponseExpires(String downPolicy, boolean refused) {
-    answer = permission("read", Duration.ofSeconds(100));
-    RemoteTokens tokens = tokens(downPolicy);
-    assertThat(tokens.hasExpired("t")).isFalse();
-    reachable = false;
-    advance(Duration.ofSeconds(99));
-    assertThat(tokens.hasExpired("t")).isFalse();
-    assertThat(asked).isEqualTo(1);
-
-    advance(Duration.ofSeconds(1));
-
-    assertThat(tokens.hasExpired("t")).isTrue();
-    assertThat(tokens.hasExpired("t")).isEqualTo(refused);
-  }
-
   @Test
   void acceptsANewTokenWithTheSecretOfAnExpiredOne() {
     answer = permission("read", Duration.ofSeconds(100));
     RemoteTokens tokens = tokens("extend-cache");
-    assertThat(tokens.hasExpired("t")).isFalse();
+    assertThat(allows(tokens, Access.READ)).isTrue();
     advance(Duration.ofSeconds(100));
     answer = READS;
 
-    assertThat(tokens.hasExpired("t")).isTrue();
-    assertThat(tokens.hasExpired("t")).isFalse();
+    assertThat(tokens.refresh("t").orElseThrow()).isCompleted();
+    assertThat(allows(tokens, Access.READ)).isTrue();
   }
 
   @Test

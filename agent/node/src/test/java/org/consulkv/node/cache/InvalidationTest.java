@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.cache.Demand.Level;
@@ -153,6 +154,41 @@ class InvalidationTest {
     assertThat(answersInAnOutage(OTHER, TOKEN)).isTrue();
   }
 
+  static List<Command> removalsOfAKey() {
+    return List.of(
+        new HistoryCommand.Purge(Key.of("other")),
+        new AclCommand.DeleteToken(Writes.id(0)),
+        new AclCommand.Update(Writes.policy(0, "")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("removalsOfAKey")
+  void aServerThatIsBehindUndoesNoInvalidation(Command command) {
+    SimulatedServers.Member behind = servers.members.getFirst();
+    behind.loseLeader();
+    behind.cutOff();
+    servers.commit(command);
+    servers.time.advance(Duration.ofSeconds(1));
+    var _ = ask(WEB, TOKEN, Level.STALE);
+    behind.isReachable = true;
+    servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
+
+    var _ = ask(OTHER, TOKEN, Level.STALE);
+    var _ = ask(OTHER, TOKEN, Level.STALE);
+
+    assertThat(answersInAnOutage(OTHER, TOKEN)).isFalse();
+  }
+
+  @Test
+  void aDeniedReadWithoutAViewDoesNotRewriteTheFile() {
+    var invalidations = new AtomicInteger();
+    views.onInvalidation(invalidations::incrementAndGet);
+
+    assertThat(ask(OTHER, "", Level.STALE)).isCompletedExceptionally();
+
+    assertThat(invalidations).hasValue(0);
+  }
+
   private void readFromDivergedServer(Level level) {
     SimulatedServers.Member diverged = servers.members.getFirst();
     servers.members.stream().skip(1).forEach(SimulatedServers.Member::cutOff);
@@ -212,7 +248,8 @@ class InvalidationTest {
 
     assertThat(invalidation.ofState("", Provenance.NONE)).isEmpty();
     assertThat(invalidation.ofState("", state(3, 50, 0, false))).isEmpty();
-    assertThat(invalidation.isObsolete("", state(3, 50, 0, false))).isTrue();
+    assertThat(invalidation.isObsolete(new Views.Key(WEB, "", Bytes.EMPTY), state(3, 50, 0, false)))
+        .isTrue();
     assertThat(invalidation.ofState("", state(3, 2, 0, true)))
         .hasValueSatisfying(test ->
             assertThat(test.isOutdated(new Views.Key(WEB, "", Bytes.EMPTY), first)).isTrue());

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.node.acl.RemoteTokens;
+import org.consulkv.node.cache.ViewCalls;
 import org.consulkv.node.keycheck.NodeKeyChecks;
 import org.consulkv.node.query.QueryFailover;
 import org.consulkv.node.sync.CatalogCalls;
@@ -28,6 +29,8 @@ import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.HealthReads;
+import org.consulkv.server.discovery.catalog.InstanceLookup;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.discovery.fence.RenewFence;
 import org.consulkv.server.discovery.query.ExecuteOptions;
@@ -62,6 +65,8 @@ import org.junit.jupiter.api.Test;
 class ClusterTest {
   private static final String ROOT = "root";
   private static final SyncReads.View VIEW = new SyncReads.View("node1");
+  private static final InstanceLookup INSTANCES =
+      new InstanceLookup("web", HealthReads.Target.DIRECT, "");
   private static final CatalogWrites.Change REGISTER = register("");
 
   private final VirtualTime time = new VirtualTime();
@@ -169,7 +174,7 @@ class ClusterTest {
       FakeCluster network, Optional<Server> server, RpcMethods methods) {
     Cluster cluster = FakeCluster.operations(network.router(1, 100), server, methods);
     cluster.add(QueryFailover.OPERATIONS);
-    cluster.add(List.of(RemoteTokens.OPERATION));
+    cluster.add(List.of(RemoteTokens.OPERATION, RemoteOperation.read(ViewCalls.INSTANCES)));
     return cluster;
   }
 
@@ -243,13 +248,20 @@ class ClusterTest {
   }
 
   @Test
-  void reachesAnotherDatacenterThroughAServer() {
-    assertThat(client.execute(REGISTER, CallOptions.of(ROOT).in("dc2"))).isCompleted();
+  void aServerForwardsOnlyCacheableReadsToAnotherDatacenter() {
+    CallOptions elsewhere = CallOptions.of(ROOT).in("dc2");
+    assertThat(client.execute(REGISTER, elsewhere).exceptionNow())
+        .hasMessageContaining("cannot leave");
+    assertThat(client.read(VIEW, elsewhere).exceptionNow()).hasMessageContaining("cannot leave");
+    assertThat(abroad.hasNode()).isFalse();
+
+    assertThat(follower.cluster.execute(REGISTER, elsewhere)).isCompleted();
+    assertThat(client.read(INSTANCES, elsewhere)).isCompleted();
 
     assertThat(abroad.hasNode()).isTrue();
     assertThat(leader.hasNode()).isFalse();
     assertThat(observed).extracting(Observed::datacenter).containsExactly("dc2");
-    assertThat(client.read(VIEW, CallOptions.of(ROOT).in("dc3")).exceptionNow())
+    assertThat(client.read(INSTANCES, CallOptions.of(ROOT).in("dc3")).exceptionNow())
         .hasMessage("No path to datacenter")
         .matches(RpcErrors::isOutage);
   }
@@ -411,7 +423,7 @@ class ClusterTest {
     var calls =
         List.of(
             client.read(VIEW, blocking),
-            client.read(VIEW, blocking.in("dc2")),
+            client.read(INSTANCES, blocking.in("dc2")),
             leader.cluster.read(VIEW, blocking));
     List<Server> servers = List.of(follower.server, abroad.server, leader.server);
     assertThat(servers).map(Server::waitingQueries).containsOnly(1);

@@ -37,7 +37,7 @@ public final class ViewedRequests {
         && request.methodName().equals("GET")
         && request.origin().isEmpty()
         && request.api().forwarder().of(request).knows(request.datacenter())
-        && !request.api().access().hasExpired(request.effectiveToken());
+        && request.api().access().isValid(request.effectiveToken());
   }
 
   private static boolean leavesDatacenter(ApiRequest request) {

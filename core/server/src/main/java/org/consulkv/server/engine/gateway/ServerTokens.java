@@ -66,17 +66,6 @@ public final class ServerTokens implements TokenSource {
         resolver.isEnabled() ? reads.snapshot() : reads.uncheckedSnapshot(), secret);
   }
 
-  /// True for every token that is not valid here, because an expired token is removed.
-  @Override
-  public boolean hasExpired(String secret) {
-    try {
-      ResolvedToken _ = resolve(secret);
-      return false;
-    } catch (ApiException _) {
-      return true;
-    }
-  }
-
   /// As [AclResolver#lifeLeft], for the token of a caller.
   public Optional<Duration> lifeLeft(Caller caller) {
     return lifeLeft(caller.token());
@@ -115,7 +104,7 @@ public final class ServerTokens implements TokenSource {
         .thenCompose(_ -> usesPrimary() ? resolver.reload(secret) : creation(secret));
   }
 
-  /// A server caches only responses of other datacenters, whose tokens it may not know.
+  /// A server resolves tokens from its own state, which has no time to live.
   @Override
   public CompletableFuture<Boolean> confirm(String secret) {
     return CompletableFuture.completedFuture(true);

@@ -38,7 +38,13 @@ public interface TokenSource {
   /// Asks a server if necessary, and never fails.
   CompletableFuture<Boolean> confirm(String secret);
 
-  /// Whether the token is known here to have expired. Does not wait for a server, but may ask one
-  /// so that later calls know.
-  boolean hasExpired(String secret);
+  /// Whether [#resolve] succeeds.
+  default boolean isValid(String secret) {
+    try {
+      ResolvedToken _ = resolve(secret);
+      return true;
+    } catch (ApiException _) {
+      return false;
+    }
+  }
 }

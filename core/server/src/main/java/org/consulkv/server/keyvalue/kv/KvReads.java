@@ -178,19 +178,9 @@ public final class KvReads {
     }
   }
 
-  /// The keys with a prefix, each up to the first separator after the prefix.
-  public record Keys(Key prefix, Optional<Bytes> separator)
-      implements ViewRead<KvEntry, List<Key>> {
-    /// With a separator, a server skips the folders, whose content a view would have to fetch.
-    @Override
-    public Optional<Subject<KvEntry>> subject() {
-      return separator.isEmpty() ? Optional.of(new KeySubject(prefix, true)) : Optional.empty();
-    }
-
-    @Override
-    public List<Key> select(View<KvEntry> view, Snapshot meter, ViewHistory history) {
-      return view.rows().stream().map(KvEntry::key).toList();
-    }
+  /// The keys with a prefix, each up to the first separator after the prefix. It uses no view,
+  /// which would fetch all values.
+  public record Keys(Key prefix, Optional<Bytes> separator) implements Read<List<Key>> {
 
     @Override
     public Permission permission(Context context) {
