@@ -129,7 +129,12 @@ class LastKnownAnswersTest {
     assertThat(dig(client, "n2.node.consul")).contains("SERVFAIL");
     assertThat(client.get("/v1/kv/config/port?stale&raw")).isEqualTo("200 listed");
     for (String path :
-        List.of("/v1/catalog/service/web?stale", INSTANCE_READS.get(0), INSTANCE_READS.get(1))) {
+        List.of(
+            "/v1/catalog/service/web?stale",
+            "/v1/health/service/web?cached",
+            "/v1/query/all/execute?cached",
+            INSTANCE_READS.get(0),
+            INSTANCE_READS.get(1))) {
       HttpResponse<String> last = get(client, path);
       assertThat(last.body()).contains("10.0.0.1");
       assertThat(last.headers().allValues("Age")).hasSize(1);

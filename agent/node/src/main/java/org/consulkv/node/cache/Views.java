@@ -297,7 +297,9 @@ public final class Views implements AutoCloseable {
     }
     long nowNanos = context.clock().nanos();
     Duration age = copy.age(nowNanos);
-    if (!policy.acceptsFetched(demand, age) || copy.hasExpired(nowNanos)) {
+    if (!policy.acceptsFetched(demand, age)
+        || copy.hasExpired(nowNanos)
+        || !context.cluster().router().serversInReach()) {
       return null;
     }
     View<E> view = corrected(subscription, copy.view());

@@ -183,8 +183,17 @@ public record ReadOptions(
   /// The options as the headers of a response from the cache report them.
   ReadOptions answered(ViewAnswer<?> answer) {
     CacheStatus status = isCached() && !answer.wasKnown() ? CacheStatus.MISS : cached;
+    // The headers of the streaming backend would hide the age of a last known answer.
+    boolean isStreamed = streams && answer.source() != ViewAnswer.Source.LAST_KNOWN;
     return new ReadOptions(
-            consistency, maxStale, index, maxWait, streams, status, maxLeaderless, answer.contact())
+            consistency,
+            maxStale,
+            index,
+            maxWait,
+            isStreamed,
+            status,
+            maxLeaderless,
+            answer.contact())
         .answered(
             switch (answer.source()) {
               case LEADER -> Freshness.CURRENT;

@@ -89,6 +89,8 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
       ReadOptions options,
       ResultSubject.Whole<R> action,
       BiConsumer<R, ReadOptions> then) {
+    // Such a view serves only equal requests, so it knows best whether this one is a hit.
+    ReadOptions reported = options.isCached() ? options.with(ReadOptions.CacheStatus.HIT) : options;
     request.follow(
         views
             .get(
@@ -98,7 +100,8 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
                 demand(request, options, false))
             .<Runnable>handle((answer, failure) -> {
               if (failure == null) {
-                return () -> then.accept(action.toResult(answer.value()), options.answered(answer));
+                return () ->
+                    then.accept(action.toResult(answer.value()), reported.answered(answer));
               }
               return AsyncErrors.cause(failure) instanceof NoViewException
                   ? () -> ViewedRequests.forward(request)
