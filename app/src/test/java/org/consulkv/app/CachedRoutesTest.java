@@ -1,6 +1,8 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -60,7 +62,7 @@ class CachedRoutesTest {
         false,
         """
         node_name = "client" bind_addr = "127.0.0.1" data_dir = "%s" retry_join = ["127.0.0.1:%d"]
-        performance { rpc_hold_timeout = "100ms" } %s
+        performance { rpc_hold_timeout = "100ms" } last_known { key_prefixes = ["app/"] } %s
         """
             .formatted(folder, server.lanPort, ACL));
   }
@@ -140,6 +142,25 @@ class CachedRoutesTest {
         assertThat(restarted.get("/v1/kv/app/a?token=" + READER)).startsWith("403");
 
         Await.until(() -> restarted.agent.views().size() == 0);
+      }
+    }
+  }
+
+  @Test
+  void aPurgeReachesTheFileOfAnAgentThatGetsNoRequest() throws Exception {
+    Path file = folder.resolve("last-known");
+    try (TestAgent server = server()) {
+      try (TestAgent client = client(server)) {
+        awaitServer(client);
+        assertThat(client.get("/v1/kv/app/a?stale&raw")).isEqualTo("200 secret");
+      }
+      try (TestAgent _ = client(server)) {
+        assertThat(file).content(ISO_8859_1).contains("secret");
+
+        server.answer("DELETE", "/v1/kv/app/a", "");
+        assertThat(server.put("/v1/kv-purge/app/a", "")).startsWith("200");
+
+        Await.until(() -> !contentOf(file.toFile(), ISO_8859_1).contains("secret"));
       }
     }
   }

@@ -396,6 +396,11 @@ public final class Server implements AutoCloseable {
     return reads;
   }
 
+  /// Sets the action that runs after a purge of a key. It must not block.
+  public void onPurge(Runnable action) {
+    store.observePurges(action);
+  }
+
   /// Describes the present state, for an answer to another agent.
   ///
   /// @param caller null if no token was checked

@@ -34,13 +34,14 @@ public final class StateImage {
   private static final int TABLE = 2;
   private static final int ROW = 3;
 
-  record Header(int version, long index, long restoreIndex) {}
+  record Header(int version, long index, long restoreIndex, long purgeIndex) {}
 
   record TableHeader(String name, long lastIndex) {}
 
   private int version;
   private long index;
   private long restoreIndex;
+  private long purgeIndex;
   private final List<TableEdit<?>> tables = new ArrayList<>();
   private final RowHasher hasher = new RowHasher();
   private long hash;
@@ -80,6 +81,11 @@ public final class StateImage {
     return restoreIndex;
   }
 
+  /// The index of the last purge that the writer knew of; 0 for none.
+  public long purgeIndex() {
+    return Math.min(purgeIndex, index);
+  }
+
   /// The sum of the hashes of all rows.
   long hash() {
     return hash;
@@ -96,7 +102,15 @@ public final class StateImage {
   }
 
   public static void write(Snapshot snapshot, OutputStream target) throws IOException {
-    var writer = new Writer(target, snapshot.version(), snapshot.index(), snapshot.restoreIndex());
+    write(snapshot, 0, target);
+  }
+
+  public static void write(Snapshot snapshot, long purgeIndex, OutputStream target)
+      throws IOException {
+    var writer =
+        new Writer(
+            target,
+            new Header(snapshot.version(), snapshot.index(), snapshot.restoreIndex(), purgeIndex));
     for (Table<?> table : snapshot.schema().tables()) {
       writer.copy(snapshot, table);
     }
@@ -112,9 +126,13 @@ public final class StateImage {
 
     public Writer(OutputStream target, int version, long index, long restoreIndex)
         throws IOException {
+      this(target, new Header(version, index, restoreIndex, 0));
+    }
+
+    private Writer(OutputStream target, Header first) throws IOException {
       blocks = new BlockOutput(target);
       var header = new MessageWriter();
-      SnapshotCodec.writeHeader(new Header(version, index, restoreIndex), header);
+      SnapshotCodec.writeHeader(first, header);
       blocks.field(HEADER, header.toByteArray());
     }
 
@@ -240,6 +258,7 @@ public final class StateImage {
     version = header.version();
     index = header.index();
     restoreIndex = header.restoreIndex();
+    purgeIndex = header.purgeIndex();
     if (version > StateVersion.latest()) {
       throw new LaterVersionException(
           "the snapshot has state version "

@@ -54,7 +54,8 @@ public final class LastKnown implements AutoCloseable {
                 })
             .on(Thread::startVirtualThread);
     saving.startAfter(SAVE_INTERVAL);
-    views.onInvalidation(saving::wake); // a crash must not bring the view back
+    // A crash must not bring the views back. The round would block the thread that wakes it.
+    views.onInvalidation(() -> Thread.startVirtualThread(saving::wake));
   }
 
   /// Restores the saved views whose operations were declared after the start of the agent.

@@ -549,12 +549,13 @@ final class Subscription<E> {
   /// so that its blocking queries keep waiting; until then it answers no other reader.
   ///
   /// @param isRevoked whether the token no longer exists, which ends the view
-  void invalidate(Invalidation.Test test, boolean isRevoked) {
+  /// @return whether it was outdated
+  boolean invalidate(Invalidation.Test test, boolean isRevoked) {
     State<E> now;
     synchronized (this) {
       now = state;
       if (now.copy == null || !test.isOutdated(key, now.copy.provenance())) {
-        return;
+        return false;
       }
       unconfirmed = now.copy.provenance();
       state = new State<>(now.copy, now.isLive, -1, now.replaced);
@@ -566,7 +567,7 @@ final class Subscription<E> {
     } else {
       forget();
     }
-    views.invalidated();
+    return true;
   }
 
   /// Drops the copy. Its readers start again.

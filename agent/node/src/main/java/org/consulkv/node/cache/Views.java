@@ -234,8 +234,12 @@ public final class Views implements AutoCloseable {
 
   /// The one way in which views become invalid.
   private void invalidate(Invalidation.Test test, boolean isRevoked) {
+    boolean hasFound = false;
     for (Subscription<?> subscription : subscriptions.values()) {
-      subscription.invalidate(test, isRevoked);
+      hasFound |= subscription.invalidate(test, isRevoked);
+    }
+    if (hasFound) {
+      invalidated();
     }
   }
 

@@ -77,6 +77,10 @@ final class OperationHandler {
   private final Set<CompletableFuture<?>> needingLeader = ConcurrentHashMap.newKeySet();
   private final PeriodicTask leaderCheck;
 
+  /// The waiting calls of other agents that are no views. Every agent has some, so ending them lets
+  /// it learn of a purge at once.
+  private final Set<ParkedQuery> standing = ConcurrentHashMap.newKeySet();
+
   /// Whether another check is due. Without waiting calls, there is none.
   private final AtomicBoolean isChecking = new AtomicBoolean();
 
@@ -92,6 +96,8 @@ final class OperationHandler {
             Backoff.fixed(CHECK_INTERVAL),
             _ -> CompletableFuture.completedFuture(checkLeader()));
     leaderCheck.startAfter(PeriodicTask.UNTIL_WOKEN);
+    server.onPurge(
+        () -> workers.apply(RpcPeer.SELF).execute(() -> standing.forEach(ParkedQuery::expire)));
   }
 
   /// @param route runs a received operation here, or forwards it
@@ -473,9 +479,13 @@ final class OperationHandler {
             leaderCheck.wake();
           }
         }
+        if (!origin.isSelf() && !declared.isCacheable()) {
+          standing.add(wait);
+        }
         AsyncErrors.whenDone(
             result,
             (_, _) -> {
+              standing.remove(wait);
               needingLeader.remove(result);
               wait.cancel();
             });

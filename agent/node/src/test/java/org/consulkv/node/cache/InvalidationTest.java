@@ -2,6 +2,9 @@ package org.consulkv.node.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,8 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.Key;
+import org.consulkv.state.store.CommandCodec;
+import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,6 +182,40 @@ class InvalidationTest {
     var _ = ask(OTHER, TOKEN, Level.STALE);
 
     assertThat(answersInAnOutage(OTHER, TOKEN)).isFalse();
+  }
+
+  @Test
+  void oneCauseRewritesTheFileOnce() {
+    subjects().forEach(subject -> assertThat(ask(subject, TOKEN, Level.STALE)).isCompleted());
+    var invalidations = new AtomicInteger();
+    views.onInvalidation(invalidations::incrementAndGet);
+    servers.commit(new AclCommand.DeleteToken(Writes.id(0)));
+    servers.heal();
+
+    assertThat(ask(OTHER, TOKEN, Level.STALE)).isCompletedExceptionally();
+
+    assertThat(invalidations).hasValue(1);
+  }
+
+  @Test
+  void aServerThatLoadsASnapshotReportsOnlyARealPurge() throws IOException {
+    var store = new Store();
+    var _ = store.apply(List.of(CommandCodec.encode(Writes.put("a", "1"))));
+    assertThat(reloaded(store).purgeIndex()).isZero();
+
+    var _ = store.apply(List.of(CommandCodec.encode(new HistoryCommand.Purge(Key.of("a")))));
+    long purged = store.snapshot().index();
+    var _ = store.apply(List.of(CommandCodec.encode(Writes.put("a", "2"))));
+
+    assertThat(reloaded(store).purgeIndex()).isEqualTo(purged);
+  }
+
+  private static Store reloaded(Store store) throws IOException {
+    var file = new ByteArrayOutputStream();
+    store.capture().writeTo(file);
+    var loaded = new Store();
+    loaded.restore(new ByteArrayInputStream(file.toByteArray()));
+    return loaded;
   }
 
   @Test

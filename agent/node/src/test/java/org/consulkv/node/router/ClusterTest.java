@@ -51,8 +51,11 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.state.history.HistoryCommand;
+import org.consulkv.state.kv.Key;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryId;
+import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -413,6 +416,21 @@ class ClusterTest {
 
     assertThat(List.of(follower.audited, follower.limited, leader.audited, leader.limited))
         .allMatch(List::isEmpty);
+  }
+
+  @Test
+  void aPurgeEndsTheWaitOfAnAgent() {
+    QueryOptions blocking = QueryOptions.STALE.blocking(Long.MAX_VALUE / 2, Duration.ofMinutes(1));
+    var waiting = follower.cluster.read(VIEW, CallOptions.of(ROOT, blocking).in("dc2"));
+    assertThat(waiting).isNotDone();
+
+    var _ =
+        abroad
+            .server
+            .store()
+            .apply(List.of(CommandCodec.encode(new HistoryCommand.Purge(Key.of("a")))));
+
+    assertThat(waiting).isCompleted();
   }
 
   @Test

@@ -67,6 +67,7 @@ public final class Store implements StateMachine<Outcome> {
   private final TextPool texts = new TextPool();
   private final AtomicLong loads = new AtomicLong();
   private volatile long purgeIndex;
+  private volatile Runnable purgeObserver = () -> {};
 
   /// Replaced by a restore, so that trees from before it are not subtracted.
   private volatile AtomicLong keys = new AtomicLong();
@@ -170,6 +171,11 @@ public final class Store implements StateMachine<Outcome> {
     treeObserver = action;
   }
 
+  /// Sets the action that runs on the apply thread after a purge.
+  public void observePurges(Runnable action) {
+    purgeObserver = action;
+  }
+
   /// Sets the action that runs on the apply thread when the clock of expiring keys has a new
   /// reading.
   public void observeClock(Consumer<ExpiryTables.LoggedClock> action) {
@@ -217,6 +223,7 @@ public final class Store implements StateMachine<Outcome> {
       if (outcome instanceof HistoryOutcome.Purged purged) {
         changes.purge(purged.key().encoded(), purged.index());
         purgeIndex = purged.index();
+        purgeObserver.run();
       }
     }
     return outcomes;
@@ -286,7 +293,8 @@ public final class Store implements StateMachine<Outcome> {
   @Override
   public SnapshotImage capture() {
     Supplier<Snapshot> captured = exactSnapshot();
-    return out -> StateImage.write(captured.get(), out);
+    long purged = purgeIndex;
+    return out -> StateImage.write(captured.get(), purged, out);
   }
 
   @Override
@@ -302,14 +310,13 @@ public final class Store implements StateMachine<Outcome> {
       historyUsage.clear();
       publish(database.begin(image));
       loads.incrementAndGet();
-      purgeIndex = snapshot().index();
+      purgeIndex = image.purgeIndex();
     } finally {
       lock.unlock();
     }
   }
 
-  /// The last index at which a key may have been purged: that of the last purge, or of the snapshot
-  /// that this store was loaded from, because the state does not record purges.
+  /// The index of the last purge of a key; 0 if there was none since release 2.0.
   public long purgeIndex() {
     return purgeIndex;
   }

@@ -12,7 +12,7 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 /// @param stateIndex an index of the state that includes the answer
 /// @param repairIndex this server's answers from states up to this index may have been wrong,
 ///   because its state had diverged; 0 if it never has since its start
-/// @param purgeIndex keys in states before this index may have been purged since
+/// @param purgeIndex that of the last purge of a key
 /// @param permissions a hash of the token's rules; 0 if no token was checked
 /// @param expiresInMillis the remaining life of the token; 0 if it does not expire
 
