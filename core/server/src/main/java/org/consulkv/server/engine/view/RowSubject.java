@@ -8,6 +8,7 @@ import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.settings.HealthThresholds;
 import org.consulkv.state.Indexed;
+import org.consulkv.state.Snapshot;
 
 /// A part of the state that can be followed row by row.
 ///
@@ -34,7 +35,9 @@ public non-sealed interface RowSubject<E> extends Subject<E> {
   long revision(E row);
 
   /// A hash of the whole content of a row, which is the same on all servers.
-  default int hash(E row) {
+  ///
+  /// @param meter counts the work for a long row
+  default int hash(E row, Snapshot meter) {
     return row.hashCode();
   }
 

@@ -87,7 +87,9 @@ public final class ViewHistory {
             rows.size() < all.size(),
             subject.isBelowThreshold(context, all));
 
-    View<E> view = entry.advance(subject, subject::id, subject::hash, head, rows, snapshot.index());
+    View<E> view =
+        entry.advance(
+            subject, subject::id, row -> subject.hash(row, snapshot), head, rows, snapshot.index());
     entries.put(key, entry, key.bytes() + view.overheadBytes());
 
     return view;

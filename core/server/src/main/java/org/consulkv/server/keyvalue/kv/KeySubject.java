@@ -32,6 +32,9 @@ import org.consulkv.state.radix.WatchSet;
 /// the view says nothing about checks, and a key that fails is a removed row.
 public record KeySubject(Key key, boolean isPrefix, boolean onlyPassing)
     implements RowSubject<KvEntry> {
+  /// Hashing so many bytes takes about as long as visiting a row.
+  private static final int BYTES_PER_ROW = 4096;
+
   public KeySubject(Key key, boolean isPrefix) {
     this(key, isPrefix, false);
   }
@@ -124,11 +127,14 @@ public record KeySubject(Key key, boolean isPrefix, boolean onlyPassing)
 
   /// Streams of passing keys rely on the digest, so similar keys and values must not collide.
   @Override
-  public int hash(KvEntry entry) {
+  public int hash(KvEntry entry, Snapshot meter) {
+    meter.visit(entry.value().length() / BYTES_PER_ROW);
+    var value = new CRC32C();
+    value.update(entry.value().shared());
     var name = new CRC32C();
     name.update(entry.keyBytes());
     int content =
-        Objects.hash(entry, entry.value(), entry.flags(), entry.lockIndex(), entry.holder());
+        Objects.hash(entry, value.getValue(), entry.flags(), entry.lockIndex(), entry.holder());
     return (int) RowHasher.mix(RowHasher.mix(name.getValue(), entry.modifyIndex()), content);
   }
 
