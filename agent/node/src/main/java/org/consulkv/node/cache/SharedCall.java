@@ -1,6 +1,7 @@
 package org.consulkv.node.cache;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -46,23 +47,29 @@ final class SharedCall {
     return isRunning && clock.nanos() - startNanos > limit.toNanos();
   }
 
-  private synchronized @Nullable CompletableFuture<Void> takeNext() {
-    CompletableFuture<Void> taken = next;
+  private synchronized CompletableFuture<Void> takeNext() {
+    CompletableFuture<Void> taken = Objects.requireNonNull(next);
     next = null;
     startNanos = clock.nanos();
-    isRunning = taken != null;
     return taken;
+  }
+
+  /// Ends a call, and returns whether readers wait for another.
+  private synchronized boolean end() {
+    isRunning = next != null;
+    return isRunning;
   }
 
   private void runNext() {
     CompletableFuture<Void> result = takeNext();
-    if (result == null) {
-      return;
-    }
+
     AsyncErrors.whenDone(
         AsyncErrors.attempt(call),
         (_, failure) -> {
-          executor.execute(this::runNext);
+          if (end()) {
+            executor.execute(this::runNext);
+          }
+
           if (failure == null) {
             result.complete(null);
           } else {
