@@ -48,7 +48,6 @@ public final class Response {
       "too many long responses are being sent; ask for less, or again later";
 
   private int status;
-
   private final HeaderLines headers = new HeaderLines(256);
   private @Nullable SharedBody shared;
   private @Nullable ByteBuf owned;
@@ -118,7 +117,6 @@ public final class Response {
   ///
   /// @param value unsigned
   public Response index(long value) {
-
     return value < 0 ? header(INDEX, Long.toUnsignedString(value)) : header(INDEX, value);
   }
 
@@ -216,7 +214,6 @@ public final class Response {
     release();
     status = 503;
     headers.clear();
-
     return header(CONTENT_TYPE, PLAIN_TEXT).body(NO_ROOM.getBytes(UTF_8));
   }
 
@@ -310,7 +307,7 @@ public final class Response {
     return status;
   }
 
-  /// The header lines, each with its line end, except those of the [#cache] status.
+  /// The header lines, each with its line end.
   public byte[] lines() {
     return Arrays.copyOf(headers.bytes(), headers.length());
   }
