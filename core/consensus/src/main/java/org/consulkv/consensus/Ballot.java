@@ -6,11 +6,38 @@ import java.util.Map;
 import java.util.Set;
 
 /// Counts the votes of one election, some of which may come from servers that lost the end of their
-/// log. `tests/model` checks the rule (ADR 0611).
+/// log (ADR 0611).
 ///
-/// A vote is firm if the candidate is known to have every committed entry that the voter may have
-/// lost. The candidate needs a majority of firm votes, or the votes of all: then no server has more
-/// than it.
+/// Raft elects a leader with all committed entries because every majority contains a server that
+/// has each of them, and that server refuses a candidate that lacks it. A server that truncated a
+/// damaged entry no longer refuses. Ignoring its vote is not enough: after a power failure every
+/// log may end in a torn write, which looks the same, and no leader could be elected.
+///
+/// Each vote therefore carries a [LogCompleteness]: the term up to which the voter may have lost
+/// entries, and the term up to which its log is known to be complete. A vote is *firm* if the
+/// candidate or any of its voters is complete up to the term of that possible loss. The vote of a
+/// server that never lost entries is always firm. The candidate wins if, in each group of voters,
+/// it has a majority of firm votes or the votes of all.
+///
+/// Ratis knows only plain majorities, so [Elections] withholds each granted vote from it until the
+/// vote [#counts]. A vote moves from withheld to released, and never back:
+///
+/// - at once, if both it and the candidate's own vote are firm;
+/// - otherwise when the ballot as a whole elects the candidate. If that never happens, the election
+///   times out.
+///
+/// Invariant: if the votes that Ratis sees, with the candidate's own, are a majority, then the
+/// candidate wins by the rule above.
+///
+/// The rule is safe because the candidate's log is at least as up to date as that of each of its
+/// voters. Take an acknowledged write. A majority of firm votes includes a server that stored it.
+/// If that server still has the write, Raft's argument applies. If it lost the write, another log
+/// in the ballot is complete through that term, and so is the candidate's. With the votes of all,
+/// every surviving copy was compared with the candidate's log.
+///
+/// `tests/model` checks the rule for a fixed set of voters. Its README describes the limit: once
+/// every copy of an entry is destroyed, the entries of earlier terms that it committed can be lost
+/// too.
 ///
 /// Threading: guarded by its own lock.
 final class Ballot {
@@ -30,7 +57,8 @@ final class Ballot {
     notifyAll();
   }
 
-  /// Whether Ratis, which counts the candidate and every vote that it sees, may see this one.
+  /// Whether this vote may be released to Ratis, which counts the candidate's own vote and every
+  /// vote that it receives.
   synchronized boolean counts(LogCompleteness vote) {
     return (isFirm(own) && isFirm(vote)) || groups.stream().allMatch(this::elects);
   }
@@ -50,7 +78,8 @@ final class Ballot {
     return 2 * firm > group.size() || votes.keySet().containsAll(group);
   }
 
-  /// The candidate's log is at least as complete as that of each server that voted for it.
+  /// Whether the candidate has every committed entry that this voter may have lost. Any log in the
+  /// ballot can prove that, because the candidate's log is at least as up to date as each of them.
   private boolean isFirm(LogCompleteness vote) {
     return votes.values().stream().anyMatch(other -> other.completeTerm() >= vote.doubtTerm());
   }

@@ -1,7 +1,31 @@
 package org.consulkv.consensus;
 
-/// Limits the part that this server takes in elections and replication. It outlives the Ratis
-/// server.
+/// Restricts elections and replication on a server that may have lost acknowledged entries, or is
+/// degraded (ADR 0610, ADR 0611). It outlives the Ratis server, which is restarted after failures.
+///
+/// Raft assumes that a server keeps what it acknowledged. When [LogDirectory] finds that the end of
+/// the log is lost, it stores the server's current term as `doubtTerm`: entries of terms up to that
+/// one may be missing. The server is then in one of three states:
+///
+/// - Intact: `doubtTerm` is 0, and Raft's rules apply unchanged.
+/// - Possibly incomplete: its last entry has a term of at most `doubtTerm`. It rejects entries,
+///   heartbeats and snapshots from the leaders of those terms, [Ballot] counts its vote only under
+///   conditions, and [HealthMonitor] reports that it needs a new term.
+/// - Recovered: it holds an entry of a later term. `doubtTerm` keeps its value but has no effect,
+///   so no write is needed for this transition. A further loss raises `doubtTerm` again.
+///
+/// Two invariants make this safe:
+///
+/// - The server acknowledges nothing more to a leader of a term up to `doubtTerm`. That leader may
+///   still count its earlier acknowledgements of entries that are gone. A leader of a later term
+///   has never received one.
+/// - [#completeness] never overstates. The leader of a term has all entries that were committed in
+///   earlier terms, so by Raft's log matching property any log with an entry of that term has them
+///   too. This also explains why such an entry completes the recovery. Having led a term counts
+///   only if no loss was recorded in or after that term.
+///
+/// Independently, a degraded server abstains: it does not stand for election, but still votes. That
+/// affects only which server leads, never safety.
 ///
 /// Threading: thread-safe.
 final class Eligibility {
@@ -11,7 +35,7 @@ final class Eligibility {
 
   private volatile boolean abstains;
 
-  /// Takes over what the files say, before Ratis starts.
+  /// Sets the terms that were read from the files, before Ratis starts.
   void restore(long storedDoubtTerm, long storedLedTerm) {
     doubtTerm = storedDoubtTerm;
     ledTerm = storedLedTerm;
@@ -26,8 +50,10 @@ final class Eligibility {
     return ledTerm;
   }
 
-  /// An entry follows everything that was committed in earlier terms. A leader also has all that
-  /// its own term committed, because Ratis commits only what the leader has synced.
+  /// Returns how complete this server's log is, to be sent with its vote. A log has all entries
+  /// that were committed before the term of its last entry. A former leader also has those of its
+  /// own term, because Ratis commits only what the leader has synced, unless it has lost entries
+  /// since.
   ///
   /// @param lastTerm of the last entry
   LogCompleteness completeness(long lastTerm) {
@@ -35,20 +61,21 @@ final class Eligibility {
         doubtTerm, Math.max(lastTerm - 1, ledTerm > doubtTerm ? ledTerm : 0));
   }
 
-  /// Returns the term after which this server needs a new one to end its doubt; 0 if it has none.
+  /// Returns the highest term in which this server may have lost acknowledged entries, or 0 once it
+  /// holds an entry of a later term.
   ///
   /// @param lastTerm of the last entry
   long openDoubt(long lastTerm) {
     return lastTerm > doubtTerm ? 0 : doubtTerm;
   }
 
-  /// Whether to accept entries from the current leader, which may still count acknowledgements of
-  /// entries that this server has lost.
+  /// Whether to accept requests from the leader of this term. A leader from before the loss may
+  /// still count acknowledgements of entries that this server no longer has.
   boolean follows(long leaderTerm) {
     return leaderTerm > doubtTerm;
   }
 
-  /// Whether this server is sick and leaves leadership to others. It still votes.
+  /// Whether this server is degraded and does not stand for election. It still votes.
   boolean abstains() {
     return abstains;
   }

@@ -16,14 +16,45 @@ import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;
 
-/// The files of one server: log segments, snapshots, and the records of their damage.
+/// The files of one server: log segments, snapshots, and the records of their damage. Decides
+/// before each start of Ratis whether they can be used (ADR 0611).
+///
+/// A damaged last entry may be a write that a crash interrupted, or an acknowledged entry that was
+/// corrupted later. The two look the same. Refusing to start would keep a cluster down after a
+/// power failure, and truncating silently could lose a committed write. [#check] has three
+/// outcomes:
+///
+/// - Intact: Ratis can start. Its vote and members are restored from [RaftMetadataBackup] if
+///   needed.
+/// - End lost: the log ends in what may be a torn write, or before the commit index in
+///   [LogProgress]. A server of a cluster stores its current term in the file `doubt`, and
+///   [Eligibility] restricts it until it has an entry of a later term. The torn write is truncated,
+///   and Ratis can start. A sole voter only truncates, since no other server has a copy.
+/// - Damaged: entries are unreadable or missing before intact ones, the vote or the members are
+///   lost, or the state differs from that of the majority. The check fails with
+///   [DamagedLogException], and in a cluster [PeerRepair] replaces all files.
+///
+/// A replacement has three steps. [#newReplacement] names a directory, which the caller fills and
+/// syncs. [#replace] moves the group directory into the [Quarantine]. The next check renames the
+/// replacement to the group directory.
+///
+/// These invariants make a crash at any point harmless:
+///
+/// - The file `doubt` is durable before the log is truncated. Otherwise a crash between the two
+///   would leave a shorter log that looks intact. If that file is itself damaged, it is rewritten
+///   with the current term, which is at least the term that it held.
+/// - The group directory exists for as long as a replacement is incomplete, and is removed by one
+///   atomic rename. So a check deletes a replacement that it finds next to a group directory, and
+///   installs one that it finds alone. Old and new files are never mixed.
+/// - Once a check has seen a divergence, the file `diverged` fails all later checks, also after a
+///   restart. It leaves only with the old files.
 ///
 /// Threading: files may be changed only while Ratis is stopped, except through [#snapshots] and
 /// [#quarantine]. Thread-safe otherwise.
 final class LogDirectory {
   private static final TermIndex NONE = TermIndex.valueOf(0, -1);
 
-  /// Has the term up to which this server may have lost acknowledged entries.
+  /// Stores the highest term in which this server may have lost acknowledged entries.
   private static final String DOUBT_FILE = "doubt";
 
   /// Exists while the state differs from that of the majority.
@@ -72,8 +103,8 @@ final class LogDirectory {
     return metadata;
   }
 
-  /// Verifies the log, restores the vote and the members, and cuts a damaged end. A server of a
-  /// cluster first records that the end may have been acknowledged.
+  /// Verifies the log, restores the vote and the members, and truncates a damaged end. A server of
+  /// a cluster first records that the truncated entries may have been acknowledged.
   ///
   /// @throws DamagedLogException if there is other damage
   Checked check() throws IOException {
@@ -113,8 +144,11 @@ final class LogDirectory {
             Math.min(last, progress.committed()), progress.ledTerm(), progress.caughtUp()));
   }
 
-  /// Returns the term of the doubt, and raises it if entries after `last` or its own record are
-  /// lost.
+  /// Returns the highest term in which this server may have lost acknowledged entries, or 0. First
+  /// stores the current term as that value if the end of the log is lost or the stored value is
+  /// unreadable.
+  ///
+  /// @param lostEnd whether entries after `last` may have been lost
   private long doubt(boolean lostEnd, long last) throws IOException {
     long membersIndex = metadata.members().map(LogEntryProto::getIndex).orElse(-1L);
     if (lostEnd && membersIndex > last + 1) {
@@ -136,7 +170,8 @@ final class LogDirectory {
     return term;
   }
 
-  /// Makes all checks fail until the files are replaced. The next check stores this.
+  /// Records that the state differs from that of the majority, so that all checks fail until the
+  /// files are replaced. Does not use the disk: the next check writes the record.
   void diverged(String detail) {
     divergence = detail;
   }
@@ -198,7 +233,8 @@ final class LogDirectory {
     return (position < all.size() ? all.get(position).at() : NONE).getIndex();
   }
 
-  /// Accepts the loss of the end of the log, because the operator recovers the cluster from it.
+  /// Deletes the records that entries may be missing. An operator who recovers the cluster from
+  /// this log accepts their loss.
   void forgetDoubt() throws IOException {
     DurableFiles.delete(group.resolve(DOUBT_FILE));
     LogProgress.delete(group);
@@ -214,7 +250,9 @@ final class LogDirectory {
     return Files.exists(replacement(config.directory())) && Files.notExists(group);
   }
 
-  /// Returns [#replacement], without the remains of an earlier attempt or repair.
+  /// Returns the path of the [#replacement], after deleting the files of earlier attempts and
+  /// repairs. Creates the group directory if it is missing, so that no check installs an incomplete
+  /// replacement.
   Path newReplacement() throws IOException {
     completeReplacement();
     quarantine.empty();
@@ -222,7 +260,8 @@ final class LogDirectory {
     return replacement(config.directory());
   }
 
-  /// Sets all files aside, and returns where. The next check puts the replacement in their place.
+  /// Moves all files into the quarantine, and returns their folder there. The replacement must be
+  /// complete and synced, because the next check installs it.
   Path replace() throws IOException {
     Path aside = quarantine.newFolder();
     divergence = null; // the old files have its record
@@ -256,7 +295,8 @@ final class LogDirectory {
         : stored.stream().anyMatch(peer -> peer.voter() && !peer.id().equals(config.id()));
   }
 
-  /// To be called after damaged snapshots were set aside.
+  /// Deletes a log that ends before the newest snapshot, and otherwise syncs its end. Call it after
+  /// damaged snapshots were set aside, so that the newest one is intact.
   void prepareForAppending() throws IOException {
     segments.prepareForAppending(
         snapshots.newest().map(SnapshotFiles.Snapshot::at).orElse(NONE).getIndex());

@@ -21,11 +21,36 @@ import org.consulkv.ports.rpc.RpcException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replaces the files of a damaged server by the leader's state (ADR 0611). Ratis is stopped
-/// meanwhile, so the server neither votes nor acknowledges.
+/// Replaces the files of a damaged server with the leader's state (ADR 0611).
 ///
-/// The leader must have a later term than this server ever had. It has then never counted this
-/// server, and its state has all that this server helped to commit.
+/// The server cannot start empty and catch up through Raft. It would forget the entries that it
+/// acknowledged and the votes that it gave, and would pass through old configurations in which it
+/// may be the only voter. So Ratis stays stopped, and the repair goes through these states:
+///
+/// - Waiting for a leader, which the other servers must elect. [PeerReports] names it.
+/// - Recovering the term, only if that is lost: waits until every other voter reports a term, and
+///   takes the highest. Two voters that have both lost theirs therefore wait for the operator.
+/// - Waiting for a later term. The server reports its own as [#staleTerm], and a leader of that
+///   term gives up leadership (see [StepDownPolicy]).
+/// - Fetching: [StateTransfer] copies the leader's state into a separate directory and verifies it.
+/// - Replacing: [LogDirectory] swaps the directories, and Ratis starts again.
+///
+/// A failed attempt is retried with backoff. Before each fetch, and every 15 seconds while waiting,
+/// the existing files are tried again, and the repair ends if they can be used. Nothing is fetched
+/// while the [Quarantine] counts too many recent repairs.
+///
+/// Invariants:
+///
+/// - The server neither votes nor acknowledges until Ratis starts again.
+/// - The old files stay in place until the copy is synced and verified.
+/// - The last entry of the copy has a later term than any in which this server voted or
+///   acknowledged. That also holds for a recovered term, because each candidate and leader stores
+///   its term before it contacts others.
+///
+/// The last invariant makes the repair safe. The leader of such a term has never counted an
+/// acknowledgement of this server. A state that includes an entry of that term includes all entries
+/// committed in earlier terms, so the server regains all that it helped to commit. It restarts in
+/// that term with a vote for that leader, so it cannot vote twice in any term.
 ///
 /// Threading: thread-safe. Attempts run on the thread of the supervisor, which owns the fields that
 /// are not volatile.
@@ -34,7 +59,8 @@ final class PeerRepair {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration FIRST_REPORTS = Duration.ofSeconds(3);
 
-  /// The files are checked again, because errors of reads may end or the operator may restore them.
+  /// Interval at which the existing files are checked again: a read error may be temporary, or the
+  /// operator may have restored them.
   private static final Duration RECHECK = Duration.ofSeconds(15);
 
   /// Each attempt may cost the leader a whole snapshot.
@@ -92,6 +118,8 @@ final class PeerRepair {
     return staleTerm;
   }
 
+  /// Returns the hash of the secret with which this server requests the state; empty outside a
+  /// repair. The leader reads it from this server's [HealthReport] to authenticate the request.
   String ticketHash() {
     return ticketHash;
   }
@@ -139,7 +167,8 @@ final class PeerRepair {
     }
   }
 
-  /// Returns the leader, if it may repair this server now.
+  /// Returns the leader to fetch the state from; empty while the repair must wait. Also recovers a
+  /// lost term, and updates [#staleTerm] and the reported reason for waiting.
   private Optional<String> source() throws IOException {
     Optional<String> refusal = directory.quarantine().refusal();
     if (refusal.isPresent()) {
@@ -172,6 +201,7 @@ final class PeerRepair {
     return Optional.empty();
   }
 
+  /// Tries to start Ratis on the existing files. Returns false if they are still damaged.
   private boolean reopensAsItIs() throws IOException {
     try {
       log.reopen();

@@ -22,12 +22,39 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a Ratis server running. Ratis closes its log after the first failed write. The supervisor
-/// then closes the server, truncates unacknowledged entries, and starts another server as soon as
-/// the disk accepts writes. The state stays in memory meanwhile, so reads are still answered. If
-/// the files are damaged, [PeerRepair] replaces them first.
+/// Keeps a Ratis server running, and replaces it after a failed write or damaged files.
 ///
-/// Stopping the process instead would end reads too, and it would restart on the same full disk.
+/// Ratis closes its log after the first failed write. Stopping the process then would end reads
+/// too, and it would restart on the same full disk. So the state stays in memory, and only the
+/// Ratis server is replaced:
+///
+/// - Running: `node` is set. A failed write, [#restartRatis], [#diverged], or Ratis closing itself
+///   retires the server.
+/// - Retired: `node` is null, and new writes are refused. Once the old server is closed, the writes
+///   that were in flight are failed.
+/// - Reopening: every second until the disk accepts writes, tries to truncate unacknowledged
+///   entries, load the files with [LogLoader], and start another server. Success leads to running.
+/// - Repairing: the files are damaged and there are other voters. [PeerRepair] takes over, and
+///   reopens the log when it has usable files.
+/// - Closed: after [#close], from any state. It is final.
+///
+/// [#start] leads to running. If the files are damaged or the disk fails, a server of a cluster
+/// starts in repairing or reopening instead, and a sole voter fails to start.
+///
+/// Invariants:
+///
+/// - At most one Ratis server uses the files. They are truncated or replaced only while none does:
+///   replacements and repairs run on one thread, after the old server is closed.
+/// - A server is retired at most once, and its late events cannot retire its successor.
+/// - Truncation removes no acknowledged entry. A server of a cluster keeps all that it flushed, and
+///   no voter has counted it for more. A sole voter keeps all that it applied, and has reported no
+///   outcome beyond that.
+/// - A write in flight is reported as not applied only by a sole voter, and only after its entry
+///   was truncated. Otherwise its outcome is unknown, because another server or a restart may
+///   commit it.
+///
+/// A sole voter therefore still has every acknowledged write in memory during an outage, and
+/// continues to answer consistent reads. A server of a cluster gives up leadership.
 ///
 /// Threading: thread-safe; `lock` guards changes of the fields, and servers are replaced on
 /// `thread`.
@@ -109,7 +136,7 @@ final class RatisSupervisor<R> {
     outage = beforeStart();
   }
 
-  /// The status according to the files.
+  /// Returns the status to report before Ratis has started, from the stored term and members.
   private Outage beforeStart() {
     long term = directory.metadata().term().orElse(0);
     return new Outage(
@@ -140,7 +167,8 @@ final class RatisSupervisor<R> {
     scrubber.start();
   }
 
-  /// Other errors, such as a directory that is in use, need the operator.
+  /// Whether a failed start can be retried in the background: there are other voters, and the files
+  /// are damaged or the disk fails. Other errors, such as a directory in use, need the operator.
   private boolean canRecoverFrom(Exception e) {
     return directory.hasOtherVoters()
         && (e instanceof DamagedLogException
@@ -170,7 +198,8 @@ final class RatisSupervisor<R> {
     return loader.progress(node);
   }
 
-  /// Stops Ratis, and replaces the state by that of the leader. Does not block.
+  /// Stops Ratis and starts a repair, because the state differs from that of the majority. Does not
+  /// block.
   void diverged(String detail) {
     lock.lock();
     try {
@@ -315,6 +344,8 @@ final class RatisSupervisor<R> {
     }
   }
 
+  /// Takes a server out of use, and schedules its replacement after `seconds`. Returns false if it
+  /// is not the running server, or no server may be started any more.
   private boolean retire(RatisNode<R> last, LogException refusal, long seconds) {
     lock.lock();
     try {

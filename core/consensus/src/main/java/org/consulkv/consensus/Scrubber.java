@@ -24,13 +24,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the log and the snapshots in the background, so that damage is found before they are
-/// needed. The state in memory is intact then, so a new snapshot replaces the damaged file, without
-/// other servers.
+/// Verifies the log and the snapshots in the background, and replaces damaged files (ADR 0611).
+///
+/// A running server rarely reads its files, so damage could stay unnoticed until a restart, when
+/// the files are the only local copy of the state. Before that, the state in memory is intact, and
+/// a new snapshot can replace the damaged file without other servers. This also saves a sole voter.
+/// Each round checks checksums and looks for missing entries, bypassing the page cache where
+/// possible.
+///
+/// - Healthy: the pause between rounds grows with the bytes read. [#wake] ends it early.
+/// - Suspected: one round found damage. The log may have renamed or purged the file meanwhile, so
+///   nothing is changed unless the next round also finds damage.
+/// - Rewriting: the file is hard-linked into the [Quarantine]. [SnapshotScheduler#rewrite] takes a
+///   snapshot, and deletes the older snapshots and the closed segments that it covers.
+/// - Waiting for a new term, if the open segment is damaged. Ratis purges only closed segments, and
+///   a new term closes the open one. [#staleTerm] asks the leader for that; rewriting follows.
+/// - Refused: the quarantine counts too many recent repairs, so the damage is only reported.
+///
+/// A round that finds nothing, or runs while Ratis is stopped, returns to healthy.
+///
+/// Invariants:
+///
+/// - Only committed entries are verified. They are synced and never change, so a write in progress
+///   is not mistaken for damage.
+/// - A rewrite deletes files only after it has read the new snapshot back and verified it, and only
+///   those that the snapshot covers. So the server loses no entry that it acknowledged, and its
+///   votes need no restriction.
 ///
 /// It also deletes the files that repairs have set aside, because they hold former values of keys.
-/// A purge deletes them at once. A server does not notice a purge that precedes its repair or
-/// arrives within a snapshot, so they also expire after a day.
+/// A purge of a key deletes them at once. A server does not notice a purge that precedes its repair
+/// or arrives within a snapshot, so they also expire after a day.
 ///
 /// Threading: thread-safe. Rounds run on a thread of their own, which owns the fields that are not
 /// volatile.
@@ -43,6 +66,7 @@ final class Scrubber implements AutoCloseable {
 
   private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(1), MIN_PAUSE);
 
+  /// Consecutive rounds with damage after which the pause again grows with the bytes read.
   private static final int QUICK_ROUNDS = 5;
 
   private final LogDirectory directory;
@@ -121,7 +145,8 @@ final class Scrubber implements AutoCloseable {
     return condition;
   }
 
-  /// See [HealthReport#staleTerm]. Ratis purges only closed segments, and a new term closes one.
+  /// Returns the term that must end before a damaged open segment can be deleted, or 0. Ratis
+  /// purges only closed segments, and a new term closes the open one. See [HealthReport#staleTerm].
   long staleTerm() {
     return staleTerm;
   }
@@ -132,6 +157,7 @@ final class Scrubber implements AutoCloseable {
     thread.shutdownNow();
   }
 
+  /// Verifies the files once, advances a repair, and returns the pause before the next round.
   private Duration round() {
     RaftState running = node.get();
     discardIfAsked();
@@ -163,7 +189,8 @@ final class Scrubber implements AutoCloseable {
         .plusSeconds(damagedRounds > QUICK_ROUNDS ? bytes / BYTES_PER_SECOND : 0);
   }
 
-  /// Returns false if there were too many repairs.
+  /// Takes the next step of a repair. Returns false, and only reports the damage, if the limit of
+  /// repairs per day is reached.
   private boolean repair(Finding found, long term) throws IOException {
     if (!repairing) {
       String detail = "the file " + found.file() + " is damaged: " + found.damage();

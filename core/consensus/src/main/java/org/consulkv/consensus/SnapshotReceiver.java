@@ -27,6 +27,30 @@ import org.jspecify.annotations.Nullable;
 /// directories that nothing else uses, and the finished file is moved out of them when Ratis pauses
 /// the state machine, the only call between the last write and the purge.
 ///
+/// A transfer goes through these states. Each can be interrupted by a crash:
+///
+/// - Receiving: Ratis appends the parts to a file under `incoming`, which is synced periodically.
+///   The old snapshots and the log still apply. The next transfer or [#discardUnfinished] deletes
+///   the remains of an aborted one.
+/// - Members saved: [#storeFinished] has saved the configuration that came with the last part.
+///   After a crash, a server that has no other data deletes it again and starts empty.
+/// - Stored: the file was synced and atomically renamed into [SnapshotFiles]. After a crash the
+///   server starts from it, and [LogFiles] deletes a log that ends before it.
+/// - Installed: Ratis has renamed the empty folder of the transfer to `emptied`, and purged the
+///   log. [RatisStateMachine] loads the snapshot. If Ratis fails in this step, it is restarted.
+///
+/// Invariants:
+///
+/// - A received file enters the snapshot directory only when it is complete and synced, and no
+///   older snapshot is deleted for it. Only then is the log purged. So at every moment, the
+///   snapshots and the log on disk cover all committed entries that they covered before.
+/// - The members are durable before the snapshot is. Otherwise a crash could leave a server whose
+///   snapshot hides configuration changes, and its outdated members might elect a second leader.
+/// - The path of the file is derived from the snapshot's term and index, never chosen by the
+///   sender.
+///
+/// The snapshot's own checksum is verified when it is loaded, not here.
+///
 /// Threading: thread-safe; Ratis holds the lock of its server while it writes a snapshot.
 final class SnapshotReceiver implements StateMachineStorage {
   /// The request that this thread is processing. Ratis does not pass it to the state machine, but
@@ -100,8 +124,9 @@ final class SnapshotReceiver implements StateMachineStorage {
     return renamed.build();
   }
 
-  /// Called after each part but the last. Keeps aborted transfers from filling the disk, and the
-  /// final sync short: Ratis holds the lock of its server during that one.
+  /// Called after each part but the last. Deletes aborted transfers, so that they do not fill the
+  /// disk. Syncs periodically to keep the final sync short, because Ratis holds the lock of its
+  /// server during that one.
   private void written(SnapshotChunkProto part) throws IOException {
     if (part.getRequestIndex() == 0) {
       deleteAbandoned(folder(part));

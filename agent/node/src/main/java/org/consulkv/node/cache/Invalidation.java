@@ -9,9 +9,11 @@ import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.server.engine.view.Provenance;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the views that a reply of a server proves to be outdated. Every reply to an operation of
-/// this agent passes through here, also those of anti-entropy, so an agent learns of these causes
-/// even if none of its views is followed:
+/// Finds the cached views that a reply of a server proves to be outdated. Some events make a view
+/// wrong, not just old, and it must then not be served even in an outage. Servers keep no record of
+/// what agents cache, so they cannot notify them. Instead, every reply to an operation of this
+/// agent passes through here, also those of anti-entropy, so an agent learns of these causes even
+/// if none of its views is followed:
 ///
 /// | cause | sign in the [Provenance] | views |
 /// | --- | --- | --- |
@@ -21,7 +23,24 @@ import org.jspecify.annotations.Nullable;
 /// | `kv purge` | a later purge | those of keys before its index |
 /// | a changed or deleted token | other permissions, or none | the token's, from no later state |
 ///
-/// A reply counts only for its own datacenter. One from a server without state changes nothing.
+/// The state is the latest cluster of each datacenter with its restore, repair and purge indexes,
+/// and the latest permissions of recently used tokens. A reply that shows something new updates
+/// that state and yields a [Test], which [Views] applies to every view.
+///
+/// Invariants:
+///
+/// - Within one cluster, the three indexes never decrease, so a lagging server cannot reset them.
+/// - Another cluster replaces the known one only if its server knows a leader. A server that a
+///   recovery has left behind therefore cannot empty the cache.
+/// - A reply from a server without state changes nothing, and is never cached.
+/// - A reply counts only for its own datacenter, except that a token that was deleted in the local
+///   one loses its views of all.
+///
+/// A delayed reply must not bring back what was invalidated. The state is updated before the views
+/// are tested, and [Subscription] checks [#isObsolete] and stores a reply under the lock that the
+/// test also takes. So the reply is either stored first and then tested, or rejected. This does not
+/// cover repairs, whose index belongs to one server, or a token whose entry was evicted or
+/// overwritten by a concurrent reply.
 ///
 /// Threading: thread-safe. Two replies may report the same cause.
 final class Invalidation {
@@ -35,7 +54,7 @@ final class Invalidation {
   private final BoundedCache<List<?>, Provenance> tokens =
       new BoundedCache<>(() -> Long.MAX_VALUE, MAX_TOKENS);
 
-  /// Tests a view, which a server has sent with this provenance.
+  /// Decides whether a view is outdated, given the provenance with which a server sent it.
   interface Test {
     boolean isOutdated(Views.Key view, Provenance sent);
   }
@@ -52,7 +71,8 @@ final class Invalidation {
     return Optional.of(olderThan(datacenter, reply, isRepaired));
   }
 
-  /// The test for a view from the disk, against all that earlier replies have shown.
+  /// Returns the test for a view that was loaded from disk, against the known state of its
+  /// datacenter; empty before the first reply from there.
   Optional<Test> ofKnownState(String datacenter) {
     return Optional.ofNullable(states.get(datacenter))
         .map(known -> olderThan(datacenter, known, true));
@@ -67,8 +87,8 @@ final class Invalidation {
                 || (view.subject().keys().isPresent() && sent.stateIndex() < state.purgeIndex()));
   }
 
-  /// A server of another cluster must have a leader, or it could be one that a recovery has left
-  /// behind.
+  /// Whether the reply shows another cluster, or a later restore, repair or purge. A server of
+  /// another cluster must have a leader, or it could be one that a recovery has left behind.
   private static boolean advances(Provenance known, Provenance reply) {
     return reply.cluster() != known.cluster()
         ? reply.cluster() != 0 && (known.cluster() == 0 || reply.contact().knownLeader())

@@ -30,17 +30,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one view. While it is _followed_, a loop of blocking calls waits for changes. Readers that
-/// need more than that make calls of their own, which they share.
+/// Keeps one view up to date. While the view is _followed_, a loop of blocking calls (polls) waits
+/// for changes. Readers that need a more recent answer make calls of their own, which they share.
+/// So several calls can be in flight, to different servers, and be answered in any order.
 ///
-/// Each call states the position of the view, and its answer is applied only if the view is still
-/// there. So the view never goes back, whichever servers answer in whichever order, unless they
-/// have another timeline.
+/// States:
 ///
-/// A view is followed only while that saves calls. That is the case while a blocking query waits on
-/// it, and for a time after a read: a short one after the first, because most reads that are not
-/// repeated soon never are. Following also ends once many changes have arrived without a read,
-/// because the next reader then gets all further ones with a single call.
+/// - Empty: there is no copy. The first answer makes the view idle or live.
+/// - Idle: there is a copy, but nothing keeps it current, so it ages. A successful poll makes it
+///   live, and so does a reader's call to a server with a leader while the view is followed.
+/// - Live: the loop keeps the copy current. It becomes idle when a poll fails or following ends.
+/// - Unconfirmed: [#invalidate] found a live copy outdated. Blocking queries keep waiting on it,
+///   but new readers need an answer from a server. An outdated idle copy is dropped instead.
+/// - Closed: final, after eviction, expiry, shutdown, or a denied or deleted token.
+///
+/// Invariants:
+///
+/// - The view never moves back within one timeline (the same cluster and snapshot restore).
+/// - The copy is replaced only by an answer that was computed for the view that it replaces.
+/// - A reader's call succeeds only if the view is at least as recent as the answer to that call.
+///
+/// Each call states the position of the view and the highest state index seen so far. A server that
+/// is behind that index catches up or fails the call, so its answer is not older than the view. The
+/// answer is applied, under the lock, only if the view is still the one that the call started from.
+/// Otherwise another answer has overtaken it, and it is discarded. A reader's call is then
+/// repeated, unless the view has already reached the position of the discarded answer.
+///
+/// A view is followed only while that saves calls: while a blocking query waits on it, and for a
+/// time after a read. That time is short after the first read, because most reads that are not
+/// repeated soon never are. Following also ends once many polls have returned without a read,
+/// because the next reader then gets all further changes with a single call.
 ///
 /// Threading: thread-safe; guarded by its own lock. Futures and signals complete without it.
 final class Subscription<E> {
@@ -67,17 +86,19 @@ final class Subscription<E> {
 
   private volatile State<E> state = new State<>(null, false, -1, new ChangeSignal());
 
-  /// That of the latest reply. It outlasts an invalidation, so that the next view is not older.
+  /// The provenance of the latest applied reply. It is kept when the copy is dropped, so that the
+  /// next view is not older.
   private volatile Provenance known = Provenance.NONE;
 
-  /// That of a followed copy which an [Invalidation] concerns, and which is being confirmed.
+  /// The provenance of the copy that was last invalidated. While the current copy has this
+  /// provenance, it is not served as the last known view.
   private volatile @Nullable Provenance unconfirmed;
 
   private volatile String token = "";
   private volatile @Nullable BoundedCache<Subscription<?>, Subscription<?>> share;
   private volatile boolean isForDns;
 
-  /// Counts to 2.
+  /// The number of reads, capped at 2: only the first read is treated differently.
   private volatile int reads;
 
   private volatile long readNanos;
@@ -89,7 +110,7 @@ final class Subscription<E> {
   private volatile boolean closed;
   private int waiters;
 
-  /// Those of the waiters that have not asked for a cached answer.
+  /// The number of `waiters` that have not asked for a cached answer, and so are not rate limited.
   private int promptWaiters;
 
   private @Nullable Future<?> poll;
@@ -108,7 +129,8 @@ final class Subscription<E> {
     }
   }
 
-  /// The pauses of the loop that a reader may end. It must not end a backoff.
+  /// The reason why the loop pauses, if a reader may end that pause. A backoff after a failure is
+  /// `NONE`, because readers must not shorten it.
   private enum Rest {
     NONE,
     IDLE,
@@ -141,7 +163,7 @@ final class Subscription<E> {
         () -> call(new Call(byLeader, false, Duration.ZERO)), context.workers(), context.clock());
   }
 
-  /// Spreads the return to the servers over a time that grows with the number of agents.
+  /// Spreads the retries after an outage over a time that grows with the number of agents.
   private Duration backoff(int failures) {
     Duration max = Duration.ofMillis(Math.clamp(10L * context.agents().getAsInt(), 2_000, 30_000));
     return Backoff.doubling(Durations.divide(max, 8), max)
@@ -218,7 +240,8 @@ final class Subscription<E> {
     return isForDns;
   }
 
-  /// Sets the share of the memory that learns of reads. A new size counts as one.
+  /// Sets the LRU cache of [ViewMemory] in which reads of this view are recorded. The call itself
+  /// counts as a read there.
   void countIn(BoundedCache<Subscription<?>, Subscription<?>> memory) {
     share = memory;
     var _ = memory.get(this);
@@ -237,7 +260,7 @@ final class Subscription<E> {
     return now() - refusedUntilNanos < 0;
   }
 
-  /// Whether a call for stale readers has been waiting for longer than they would.
+  /// Whether the running call for stale readers has already taken longer than a reader's timeout.
   boolean hangs(Duration timeout) {
     return stale.exceeds(timeout);
   }
@@ -250,14 +273,14 @@ final class Subscription<E> {
     return context.clock().nanos();
   }
 
-  /// Follows the view from the next answer on.
+  /// Extends the time for which the view is followed, without waking an idle loop.
   void keepFollowing() {
     if (canFollow()) {
       followedUntilNanos = now() + (reads > 1 ? IDLE : TRIAL).toNanos();
     }
   }
 
-  /// As [#keepFollowing], for a reader that makes no call.
+  /// As [#keepFollowing], but also wakes an idle loop.
   void follow() {
     keepFollowing();
     if (canFollow()) {
@@ -373,7 +396,8 @@ final class Subscription<E> {
         .thenCompose(done -> done ? CompletableFuture.completedFuture(null) : call(call));
   }
 
-  /// The call does not wait for a leader, because a forwarded request would wait again.
+  /// Returns the options of a call. It does not wait for a leader: if it fails, the request is
+  /// forwarded, and would wait a second time.
   private CallOptions options(Call call, long index) {
     Provenance least = known.atLeast(views.invalidation.state(key.datacenter()).restoreIndex());
     // Another server may have sent the result of a rollback that this one is still applying.
@@ -390,14 +414,16 @@ final class Subscription<E> {
         false);
   }
 
-  /// A poll that has ended refers to its answer, which nothing counts.
+  /// Drops the future of a completed poll. It would keep the reply in memory, which no budget
+  /// counts.
   private synchronized void dropEndedPoll() {
     if (poll != null && poll.isDone()) {
       poll = null;
     }
   }
 
-  /// Returns false if the poll is obsolete already.
+  /// Stores the poll so that it can be cancelled. Returns false if the view has changed or was
+  /// closed since the poll was built.
   private synchronized boolean keepPoll(Future<?> sent, @Nullable ViewCopy<E> base) {
     poll = sent;
     return !closed && isAt(base);
@@ -407,7 +433,8 @@ final class Subscription<E> {
     return Objects.equals(state.view(), base == null ? null : base.view());
   }
 
-  /// Returns false if another answer has overtaken this one without reaching its position.
+  /// Applies a reply, unless the view has changed since the call started. Returns false if the call
+  /// must be repeated: it is a reader's, and the view has not reached the position of its reply.
   private boolean receive(Call call, @Nullable ViewCopy<E> base, long writes, Reply<?> reply) {
     context.count(CounterMetric.CACHE_FETCH_SUCCESS, 1);
     context.count(CounterMetric.VIEWS_RECEIVED, reply.bytes());
@@ -490,12 +517,14 @@ final class Subscription<E> {
     }
   }
 
-  /// Starts to count the age of the view. Returns the signal to fire.
+  /// Marks a live view as no longer live, so that it starts to age. Returns the signal that the
+  /// caller must fire after releasing the lock.
   private synchronized ChangeSignal lose() {
     return state.isLive ? interrupt() : new ChangeSignal();
   }
 
-  /// As [#lose], but the signal also reaches the readers that have outlasted an earlier loss.
+  /// As [#lose], but also if the view is not live. The signal then wakes the blocking queries that
+  /// kept waiting through an outage.
   private synchronized ChangeSignal interrupt() {
     State<E> previous = state;
     state = new State<>(aged(previous), false, previous.writes, new ChangeSignal());
@@ -528,8 +557,9 @@ final class Subscription<E> {
     return isOutage ? NoViewException.outage(reason) : NoViewException.refused(reason);
   }
 
-  /// The forwarded request may remove the cause of a first refusal, as by creating the certificate
-  /// authority.
+  /// Records that a server refused the view, so that requests are forwarded for a while. The first
+  /// refusal of a reader's call starts no such pause, because the forwarded request may remove the
+  /// cause, for example by creating the certificate authority.
   private void refuse(Call call, Throwable cause) {
     if (!(cause instanceof ApiException
         || cause instanceof RpcException
@@ -581,7 +611,7 @@ final class Subscription<E> {
     previous.replaced.signal();
   }
 
-  /// Forgets the view for good.
+  /// Stops the loop and drops the copy permanently.
   void close() {
     closed = true;
     loop.close();

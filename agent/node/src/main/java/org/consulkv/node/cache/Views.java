@@ -49,15 +49,38 @@ import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.ResolveToken;
 import org.jspecify.annotations.Nullable;
 
-/// The cache of an agent: one view for each subject, datacenter and token that its callers use. It
-/// is the only way in which an agent answers a read without a server. A server uses it for other
-/// datacenters.
+/// The cache of an agent (ADR 0660). It saves calls to the servers, and is the only way in which an
+/// agent answers a read without one. A server uses it for other datacenters.
 ///
-/// - [Subscription] fetches one view, and follows it while that saves calls.
-/// - [CachePolicy] decides whether a view is recent enough for a reader.
-/// - [Invalidation] finds the views that replies prove to be outdated.
-/// - [LocalOverlay] applies the results of this node's checks while the catalog cannot.
-/// - [ViewMemory] bounds the memory, and [LastKnown] saves the views in a file.
+/// A _view_ is the typed result of a read, such as the instances of a service. There is one for
+/// each subject, datacenter and token. The reader states in a [Demand] how recent it must be, and
+/// [#get] answers in the first of these ways that applies:
+///
+/// - From memory, if the view is recent enough: a blocking query to a server keeps it current, or
+///   it is a result that cannot be watched and is within the reader's maximum age.
+/// - With the last known view (serve-stale), if no server is reachable or a call is overdue.
+/// - After a call to a server, or to the leader for a linearizable read. If that call finds an
+///   outage or times out, the last known view is the fallback.
+/// - With a [NoViewException]. The caller can then forward the request, so the cache needs no
+///   second implementation of errors and retries.
+///
+/// Invariants:
+///
+/// - A reader gets only rows that a server sent for its own token, because the token's hash is part
+///   of the key. The agent never filters one token's view for another.
+/// - A linearizable read is answered only after a call that started after its arrival. It never
+///   gets the last known view.
+/// - Every answer without a call passes [CachePolicy] and a check of the token's expiry.
+/// - A view that [Invalidation] has found outdated answers no new reader until a server has
+///   answered for it again.
+///
+/// The last one holds because [Cluster] reports each reply here before the operation's future
+/// completes, and all views are tested at that point. A view that is loaded from disk is added
+/// first and then tested against the known state, so it cannot miss a concurrent invalidation.
+///
+/// [Subscription] fetches and watches one view. [LocalOverlay] applies the results of this node's
+/// checks while the catalog cannot. [ViewMemory] bounds the memory, and [LastKnown] saves the views
+/// in a file.
 ///
 /// Threading: thread-safe. Futures complete on threads that must not be blocked.
 public final class Views implements AutoCloseable {
@@ -156,7 +179,9 @@ public final class Views implements AutoCloseable {
     });
   }
 
-  /// @throws NoViewException if there can be none
+  /// Returns the subscription for this subject, datacenter and token, and creates it if necessary.
+  ///
+  /// @throws NoViewException if the cache is closed or the token is too long
   @SuppressWarnings("unchecked") // equal subjects have the same type of rows
   <E> Subscription<E> subscription(Subject<E> subject, String datacenter, String token) {
     if (closed || token.length() > AclResolver.MAX_SECRET_LENGTH) {
@@ -188,7 +213,7 @@ public final class Views implements AutoCloseable {
     count(subscription);
   }
 
-  /// Counts a view with its present size, and closes those for which there is no room.
+  /// Updates the memory that a view is charged for, and evicts views if the limit is exceeded.
   void count(Subscription<?> subscription) {
     if (subscription.isClosed()) {
       subscriptions.remove(subscription.key(), subscription);
@@ -232,7 +257,7 @@ public final class Views implements AutoCloseable {
     }
   }
 
-  /// The one way in which views become invalid.
+  /// Applies the test to every view, and notifies the listener if any was outdated.
   private void invalidate(Invalidation.Test test, boolean isRevoked) {
     boolean hasFound = false;
     for (Subscription<?> subscription : subscriptions.values()) {
@@ -289,7 +314,7 @@ public final class Views implements AutoCloseable {
         });
   }
 
-  /// Returns null unless the reader needs no call.
+  /// Returns the cached view if it is recent enough for the reader, or null if a call is needed.
   private <E> @Nullable ViewAnswer<View<E>> ifRecent(
       Subscription<E> subscription, Subscription.State<E> state, ViewCopy<E> copy, Demand demand) {
     if (subscription.canFollow()) {
@@ -310,7 +335,8 @@ public final class Views implements AutoCloseable {
     return new ViewAnswer<>(view, Source.SERVER, new ReplicaStatus.Contact(true, age), true);
   }
 
-  /// Whether a reader may wait on a view whose subscription is lost.
+  /// Whether a blocking query may keep waiting on a view after its subscription has lost the
+  /// servers.
   boolean outlastsServers(Demand demand) {
     return policy.acceptsInOutage(demand, Duration.ZERO);
   }

@@ -13,8 +13,34 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the writes of one agent with its fence. It gets a new fence at its start and after each
-/// write of unknown outcome, so that such a write cannot take effect after later ones.
+/// Keeps the writes of one agent in order by sending them with a fencing token, the _fence_ (ADR
+/// 0619).
+///
+/// A write whose answer was lost may still arrive, from a socket buffer, a proxy or a suspended
+/// follower. If it took effect after later writes, it would bring back a deregistered service or an
+/// old check status. So the leader keeps one fence for each node in [LeaderFences], and refuses
+/// writes that carry another.
+///
+/// States:
+///
+/// - No fence: at the start, after a failed renewal, and after a write with the current fence was
+///   refused (`CONFLICT`) or has an unknown outcome. The next write or [#settled] starts a renewal.
+/// - Renewing: writes wait for the one renewal in progress, and fail if it fails.
+/// - Fenced: writes carry the fence, and may run concurrently.
+/// - Unfenced: the agent's token may not get a fence. Writes carry [LeaderFences#NONE] and are not
+///   ordered. The first write after [#UNFENCED_PERIOD] asks again.
+///
+/// Invariant: once a write has ended with an unknown outcome, no write that starts later uses its
+/// fence. The fence is discarded before the write is retried or its failure is reported. A failure
+/// discards only the fence that it used, so writes that fail together cause one renewal.
+///
+/// To renew, the leader confirms that it still leads, revokes the old fence, and answers only when
+/// the node's running writes have ended. An abandoned write has therefore either ended before the
+/// new fence is known here, or is refused when it arrives. A fence is valid for one Raft term, so a
+/// new leader refuses all earlier ones.
+///
+/// The guarantee does not cover unfenced writes, or a write that a leader admits and appends only
+/// after it has lost and regained leadership. The periodic full sync repairs the catalog then.
 ///
 /// Threading: guarded by its own lock, which is not held during calls.
 public final class FencedWriter {
@@ -38,14 +64,16 @@ public final class FencedWriter {
   }
 
   /// Completes when no abandoned write of this agent, or of an earlier run, can still take effect.
+  /// If the agent may not get a fence, it completes without that guarantee.
   public CompletableFuture<Void> settled() {
     return fence().thenAccept(_ -> {});
   }
 
-  /// Runs an idempotent write, and repeats it with a new fence if necessary. It must not be
-  /// declared as idempotent, because the first call may still arrive with the same fence.
+  /// Runs a write, and retries it with a new fence after a conflict or an unknown outcome. The
+  /// action must be safe to repeat. But its [RemoteOperation] must not be declared idempotent: the
+  /// router would then resend it with the same fence, and the first call could still arrive later.
   ///
-  /// @param secret of the token that must permit it
+  /// @param secret the secret of the ACL token that must permit the write
   public CompletableFuture<Void> write(Action<Void> action, String secret) {
     return write(action, CallOptions.of(secret), MAX_ATTEMPTS);
   }

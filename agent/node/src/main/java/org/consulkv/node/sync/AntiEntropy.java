@@ -23,10 +23,37 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this agent's part of the catalog equal to its local state: writes local changes at once,
-/// and compares everything periodically.
+/// Keeps this agent's part of the catalog equal to its local state. The agent is the authority for
+/// its services and checks, but its writes can fail, and the leader or an operator can change the
+/// catalog without it.
 ///
-/// Rounds never overlap, so two changes of one item are logged in order.
+/// Work happens in rounds. A _partial_ round writes the items that [LocalState] has marked as
+/// unsynced. A _full_ round first reads the node's entries from the catalog, and marks every
+/// difference. [SyncSchedule] holds the state:
+///
+/// - Idle: a local change starts a partial round. The timer or [#syncAll] starts a full one.
+/// - Running: requests are combined into one next round, which is full if any of them asks for
+///   that.
+/// - Failed: local changes start no round, so that an outage does not cause a retry for each
+///   change. The retry timer, which [#serverDiscovered] resets to a short delay, or [#syncAll]
+///   starts a full round.
+///
+/// Invariants:
+///
+/// - Rounds never overlap, so two changes of one item are logged in order. A write with an unknown
+///   outcome could still overtake a later one; the fences of `FencedWriter` prevent that.
+/// - An answer marks an item as synced only if it has not changed since its write was planned. A
+///   change during a round is therefore never lost: it stays marked, and requests another round.
+/// - Until [#close], a full round is always running, requested or scheduled. Each full round and
+///   each failure sets the timer.
+/// - A failed round is followed by a full one, which finds out what the failed writes have changed.
+///
+/// So once local changes stop and the servers accept the writes, the next full round makes both
+/// sides equal, whatever happened before.
+///
+/// Two errors do not fail a round, so that one token cannot delay the services of others. A write
+/// that ACLs deny counts as synced, until the next full round finds the difference again. The
+/// writes of a rate-limited token stay marked, and are skipped until its pause ends.
 ///
 /// Threading: thread-safe; its own lock guards the schedule. Rounds run on the executor and on the
 /// threads that complete the catalog's answers.
@@ -58,7 +85,7 @@ public final class AntiEntropy implements AutoCloseable {
 
   private boolean pauseEnded;
 
-  /// Completed at the end of the running round, and of the one after it.
+  /// Completes at the end of the running round; `nextRound` at the end of the one after it.
   private CompletableFuture<Void> thisRound = new CompletableFuture<>();
 
   private CompletableFuture<Void> nextRound = new CompletableFuture<>();

@@ -18,15 +18,45 @@ import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
 import org.jspecify.annotations.Nullable;
 
-/// Detects failed members: pings one member per interval, then asks other members to ping it and
-/// tries TCP, and finally reports it as suspect. Also answers the pings of others.
+/// Detects failed members by probing one member per interval, as in SWIM with the extensions of
+/// Lifeguard. Also answers and relays the pings of others.
+///
+/// A missing ack does not prove a failure: a packet may be lost, the path may be broken, or this
+/// member may be slow itself. So a probe escalates, and an ack over any path ends it:
+///
+/// - At the start, it pings the target over UDP.
+/// - After half the probe timeout, it pings again.
+/// - After the probe timeout, it pings a third time, asks other members to relay a ping, and pings
+///   over TCP in case UDP is blocked.
+/// - After the probe interval, it fails, and reports the target to [MembershipUpdates] as suspect.
+///
+/// Both times are multiplied by one plus the local health score, which estimates how slow this
+/// member is. An acked probe lowers the score. A relay that gets no ack sends a nack, so a failed
+/// probe raises the score by one for each relay that sent neither, or by one if there was no relay.
+/// A member with a bad connection thus gives others more time, while a dead target, for which all
+/// relays send nacks, does not slow down detection.
+///
+/// Invariants:
+///
+/// - Each entry of `pending` has its own sequence number and an expiry timer. The first ack or that
+///   timer removes it, so it has one outcome, and late or duplicate acks are ignored.
+/// - A failed probe only suspects its target, which can still refute that. Relayed pings and those
+///   of [#confirm] never lead to a suspicion.
+/// - The suspicion names the incarnation that the target had when the probe began. If the target
+///   has announced a later one since, it was running, and the suspicion is ignored as outdated.
+/// - A round-trip time is reported only if a single ping was sent, because all pings of a probe
+///   have the same number.
+///
+/// A crashed member is detected because [MemberList] selects the targets round robin, and no path
+/// returns an ack. A pause of this process does not count against a target, because the timers use
+/// the time of [SwimContext], which stops during a stall.
 ///
 /// Threading: confined to the gossip loop.
 final class FailureDetector {
   /// Limits the pings that wait for an ack; further requests of other members are dropped.
   private static final int MAX_PENDING = 4096;
 
-  /// How often [#confirm] pings, within two probe timeouts.
+  /// The number of pings that [#confirm] sends within two probe timeouts.
   private static final int CONFIRMING_PINGS = 8;
 
   private final SwimContext context;

@@ -10,16 +10,43 @@ import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.Dead;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
 
-/// Applies membership updates: messages that a member is alive, suspect or dead. Of two updates
-/// about a member, the one with the higher incarnation wins; within an incarnation, dead overrides
-/// suspect, and suspect overrides alive. Only the member itself may start a new incarnation. It
-/// does so to refute an update that calls it suspect or dead.
+/// Applies membership updates: messages that a member is alive, suspect or dead. Gossip delays,
+/// duplicates and reorders them, and a suspicion may be wrong. So each update carries an
+/// _incarnation_, a counter that only the member itself raises. An update with a lower one than the
+/// known is ignored. Within an incarnation, dead overrides suspect, and suspect overrides alive.
+///
+/// The transitions of another member:
+///
+/// - Unknown to alive: an `Alive`, if the member is admitted and the list has room.
+/// - Alive to suspect: a `Suspect`, from a failed probe or from gossip. It starts a [Suspicion],
+///   whose timeout shrinks as other members confirm it. A higher incarnation starts a new one.
+/// - Alive or suspect to dead: a `Dead`, or the suspicion times out. If the member sent the `Dead`
+///   itself, it has left instead. Further `Suspect` and `Dead` messages are then ignored.
+/// - Suspect, dead or left to alive: an `Alive` with a higher incarnation.
+///
+/// An `Alive` from another address is the exception, because a restarted member counts from 1
+/// again. It is accepted with any incarnation if the member has left or has been dead for long
+/// enough. Otherwise [ConflictChecks] decides, as it does for two names with the same id.
+///
+/// Invariants:
+///
+/// - A member's incarnation never decreases while it stays in the list at the same address.
+/// - A member has a suspicion and a deadline exactly while it is suspect.
+/// - This member is alive in its own list until it leaves. It refutes an accusation by broadcasting
+///   an `Alive` with a higher incarnation, which overrides that accusation everywhere.
+/// - A received update is broadcast again only if it changed the list or confirmed a suspicion, so
+///   gossip about an event ends.
+///
+/// A running member that can be reached thus survives a false suspicion. The refutation may be lost
+/// on its way here, so a suspect is pinged during its last probe interval, and an ack extends its
+/// deadline. For the same reason, [#merge] treats a member that is dead in another list as only
+/// suspect. Otherwise the end of a partition would declare running members dead.
 ///
 /// Threading: confined to the gossip loop.
 ///
 /// @see "SWIM, section 4.2"
 final class MembershipUpdates {
-  /// How often a suspect is pinged directly before it is declared dead.
+  /// The number of direct pings that a suspect gets before it is declared dead.
   private static final int FINAL_PINGS = 10;
 
   /// After so many final pings within a probe interval, each suspect gets only its first. When a
@@ -85,7 +112,8 @@ final class MembershipUpdates {
     }
   }
 
-  /// Costs a packet for each member. The update is also broadcast, which makes up for lost packets.
+  /// Sends the update directly to every alive or suspect member, at the cost of one packet each.
+  /// The update is also broadcast, which makes up for lost packets.
   private void sendToAll(SwimMessage.Update update) {
     for (NodeRecord member : context.memberList.records()) {
       Node node = member.node();
@@ -163,7 +191,8 @@ final class MembershipUpdates {
     }
   }
 
-  /// The death of the former name is not broadcast: every member checks the claim itself.
+  /// Marks the former name of a renamed member as dead, and applies the claim to the new name. That
+  /// death is not broadcast, because every member checks the claim itself.
   private void rename(MemberEntry former, Alive claim, ConflictChecks conflicts) {
     if (!former.isGone()) {
       former.setState(NodeState.DEAD, former.incarnation(), context.nowNanos());
@@ -315,10 +344,11 @@ final class MembershipUpdates {
   }
 
   /// Applies the member list of another member. A member that is dead there becomes only suspect
-  /// here, so that it can refute that. A record names no accuser and is no evidence of this
-  /// member's own, so the suspect's name stands in: all copies together count as one accuser.
+  /// here, so that it can refute that. A record does not say who suspected the member, so the
+  /// suspect's own name is used as the accuser. Any number of state exchanges then count as one
+  /// accuser, and cannot shorten the timeout repeatedly.
   ///
-  /// @return whether there was more news than is broadcast; further exchanges must spread the rest
+  /// @return whether some new updates were not broadcast; further state exchanges must spread them
   boolean merge(List<NodeRecord> nodes, ConflictChecks conflicts) {
     mergedNews = 0;
     merging = true;

@@ -11,12 +11,37 @@ import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of messages that are being transferred: requests, frames and streams that have
-/// not been received completely, or responses that have not been sent completely. When they exceed
-/// the limit together, the slowest ones are closed until the rest fits.
+/// not been received completely, or responses that have not been sent completely.
 ///
-/// Messages of at most [#SMALL_BYTES] are neither counted nor closed, so that small requests are
-/// always accepted; their memory is limited by the number of connections. If there is only one
-/// large message, it is not closed either; its protocol limits its size.
+/// A size limit for each message is not enough, because many slow clients can each hold an almost
+/// complete one. Refusing new messages would let those clients block all others. So when the
+/// messages exceed the limit together, the slowest ones are closed until the rest fits.
+///
+/// The states of a [Transfer]:
+///
+/// - Incomplete: it reports its memory with [Transfer#progress], and may be closed. Up to
+///   [#SMALL_BYTES] it is neither counted nor closed, so that small requests are always accepted;
+///   their memory is limited by the number of connections.
+/// - Complete, after [Transfer#complete] or a successful [Transfer#reserve(long)]: it is being
+///   processed, so closing it would free nothing. It counts for its caller in an [Account], which
+///   refuses further reservations instead.
+/// - Closed, by the budget or by [Transfer#end]: it counts nothing, and cannot grow again.
+///
+/// Invariants:
+///
+/// - [#heldBytes] is the sum of the bytes of `transfers`, which holds exactly the counted messages.
+/// - After each report of progress and each reservation, the total is within the limit, or all
+///   counted messages are complete, or there is only one. A single message is not closed, so that
+///   the largest legal one works on a small heap; its protocol limits its size.
+/// - The budget closes a message at most once, and never a complete one.
+///
+/// Only those two calls raise the total, and both close messages in the same critical section. A
+/// closed message stops counting at once, although its owner frees the memory a little later.
+/// Otherwise one excess would close further messages in the meantime.
+///
+/// The slowest message is the one with the fewest recently transferred bytes for each byte of its
+/// memory. Progress decays with a half-life of one second, so a client cannot keep much memory by
+/// sending a byte now and then.
 ///
 /// Threading: thread-safe. Messages are closed on the thread that exceeds the limit.
 public final class MemoryBudget {
@@ -33,7 +58,8 @@ public final class MemoryBudget {
   private final Clock clock;
   private final Set<Transfer> transfers = new HashSet<>();
 
-  /// The messages that were received completely. They cannot be closed, so callers are refused.
+  /// The memory of complete messages, by caller. They cannot be closed, so this account refuses
+  /// reservations when it is full.
   private final Account received;
 
   private long incompleteBytes;
@@ -44,7 +70,7 @@ public final class MemoryBudget {
     received = new Account(limitBytes);
   }
 
-  /// Registers a message without memory.
+  /// Registers a message that holds no memory yet.
   ///
   /// @param close ends the transfer and frees its memory soon; called at most once, on any thread
   public Transfer begin(Runnable close) {

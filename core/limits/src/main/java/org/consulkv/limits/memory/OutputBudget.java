@@ -18,17 +18,37 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the memory of responses that have not been sent completely.
+/// Limits the memory of responses that have not been sent completely (ADR 0320). Slow clients can
+/// hold any amount together, and the size of a response is often known only after it was built. So
+/// the budget reacts in stages to the total:
 ///
-/// Above the limit, responses whose client has stalled are closed, and long queries wait. At twice
-/// the limit, further long responses are refused. Those that cannot be refused, because they were
-/// built already or report a write, displace the ones that have waited longest.
+/// - Above the limit, responses that have waited a second for their client are closed. Long queries
+///   wait in [#awaitRoom] if the shared results and bodies alone exceed the limit.
+/// - At twice the limit, further long responses are refused.
+/// - Above three times the limit, waiting responses are closed without that second, the longest
+///   waiting first. This makes room for those that cannot be refused, because they were built
+///   already or report a write.
 ///
-/// While a caller holds more than an eighth of the limit, those that hold less are bystanders. They
-/// are refused and closed only at three times the limit, and after all others.
+/// While a caller holds more than an eighth of the limit, the other known callers that do not are
+/// _bystanders_. They are refused and closed only at three times the limit, and after all others.
 ///
-/// A streamed response also keeps rows in memory that are replaced while it is sent. When these
-/// exceed their own limit, the oldest streams are closed.
+/// A [Charge] is active, waiting for its client (from [Charge#beginWait] to [Charge#endWait]), or
+/// ended. The budget closes a response by ending its charge. If it is waiting, its close action
+/// runs. Otherwise the writer finds out at its next wait, so it is never interrupted while it uses
+/// its buffers.
+///
+/// Invariants:
+///
+/// - The total is the own bytes of all charges that have not ended, plus each of their [Shared]
+///   once. Shared memory counts for its first caller until its last user ends.
+/// - After each new charge, the total is at most three times the limit, or no response is waiting.
+/// - `waiting` and `streams` are ordered by age, and hold no charge that has ended.
+///
+/// There is no timer. Only a new charge raises the total, and it closes responses under the same
+/// monitor, so a stalled client keeps its memory only until another response needs it.
+///
+/// A streamed response also keeps rows in memory that are replaced while it is sent. The oldest
+/// stream has seen the most replacements, so it is closed while those exceed their own limit.
 ///
 /// Threading: thread-safe; guarded by its own monitor.
 public final class OutputBudget {
@@ -101,12 +121,13 @@ public final class OutputBudget {
     return heldBytes() < 2 * limitBytes || spares(caller);
   }
 
-  /// Whether the caller is a bystander, and there is still room for those.
+  /// Whether the caller is a bystander, and the total is at most three times the limit.
   public synchronized boolean spares(CallerId caller) {
     return heldBytes() <= 3 * limitBytes && isLight(caller) && hasHeavyCaller();
   }
 
-  /// [CallerId#SYSTEM] stands for all responses whose caller is unknown, so it is never spared.
+  /// Whether the caller holds little enough to be a bystander. [CallerId#SYSTEM] never is one,
+  /// because it stands for all responses whose caller is unknown.
   private boolean isLight(CallerId caller) {
     return caller.kind() != CallerId.Kind.SYSTEM && !isHeavy(caller);
   }
@@ -269,7 +290,8 @@ public final class OutputBudget {
       }
     }
 
-    /// A response that is not waiting is closed at its next [#beginWait].
+    /// Ends the charge, and runs the close action if the response is waiting. Otherwise its next
+    /// [#beginWait] returns false.
     private void close() {
       boolean waits = waiting.contains(this);
       end();

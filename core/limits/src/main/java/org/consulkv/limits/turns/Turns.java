@@ -18,11 +18,35 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
-/// Slots that callers share, such as threads, connections or room in the log (ADR 0640).
+/// Fair queuing for slots that callers share, such as threads, connections or room in the log (ADR
+/// 0640). With a single FIFO queue, every request would wait behind the whole backlog of a noisy
+/// client.
 ///
-/// Work starts at once while a slot is free. Otherwise it waits in the queue of its caller, and the
-/// queues are served round robin. So a caller waits for one piece of work of each other caller,
-/// however much they have queued. The work of one caller starts in order, except with [#runSoon].
+/// Work starts at once if nothing waits and its caller may have a slot. Otherwise it waits in the
+/// queue of its caller, and the queues are served round robin. The transitions of a piece of work:
+///
+/// - New to running, to waiting, or to refused if the [QueueLimits] have no memory for it.
+/// - Waiting to running in its caller's turn, or to refused after the maximum wait. Tasks of an
+///   [#executor] are never refused. Cancelling the result does not remove work from the queue.
+/// - Running to done when its future completes, which releases its slots.
+///
+/// Invariants:
+///
+/// - `used` is the total weight of the running work. Work starts only while `used` is below
+///   `slots`, so only the weight of the last piece can exceed the limit.
+/// - `queues` holds no empty queue, and `waiting` is the sum of their lengths.
+/// - Waiting work leaves its queue once, under the monitor: it is started or refused, never both.
+/// - The work of one caller leaves the queue in order, except with [#runSoon].
+/// - At most one thread starts waiting work. Others leave that to it, and it checks the queues
+///   again after each start, so no slot stays free while work that may take it waits.
+///
+/// A caller moves to the end of the order when its waiting work starts and when its running work
+/// ends. New callers join at the end, and new work never bypasses the queues. So no caller moves
+/// ahead of one that waits with nothing running. That caller's oldest work starts after at most one
+/// piece of each other caller, however much they have queued.
+///
+/// Fairness counts pieces of work, not time, and running work is never preempted. Where a holder
+/// can keep its slot indefinitely, [#forHolding] also limits the slots of each caller.
 ///
 /// Threading: thread-safe; guarded by its own monitor, which is not held while work is started.
 /// Work that has waited starts on a thread that has ended other work, so starting must not block.
@@ -45,7 +69,7 @@ public final class Turns {
   private int waiting;
   private boolean starting;
 
-  /// Creates the error for work that gets no turn.
+  /// Creates the error for work that is refused because the queue is full or the wait timed out.
   public interface Refusal {
     /// @param heavy whether the caller's own backlog is the cause
     RuntimeException of(boolean heavy);
@@ -110,8 +134,9 @@ public final class Turns {
     return waiting > 0 || used >= slots;
   }
 
-  /// Whether delaying the running work of this caller would make others pay for a flood: most of
-  /// the waiting work is the backlog of one caller, and there is work of another.
+  /// Whether delaying the running work of this caller would also delay a caller that is not the
+  /// cause of the backlog. That is so if one caller has most of the waiting work, and another one
+  /// is waiting or is the given caller.
   public synchronized boolean wouldDelayBystander(CallerId running) {
     for (Map.Entry<CallerId, CallerQueue> queue : queues.entrySet()) {
       int length = queue.getValue().waiters.size();
@@ -172,7 +197,7 @@ public final class Turns {
   }
 
   /// Returns an executor for the later steps of requests that another limit has admitted. Its tasks
-  /// take turns, but are never refused, because an executor cannot report that later.
+  /// are queued fairly, but never refused, because an executor cannot report that later.
   public Executor executor(CallerId caller, Executor threads) {
     return new CallerExecutor(this, caller, threads);
   }
@@ -227,7 +252,8 @@ public final class Turns {
     startWaiters();
   }
 
-  /// One thread at a time starts work, which keeps the order and the stack flat.
+  /// Starts waiting work while there are slots for it. Only one thread does so at a time, which
+  /// keeps the order, and avoids recursion when work completes immediately.
   private void startWaiters() {
     for (Waiter<?> next = next(false); next != null; next = next(true)) {
       next.begin();

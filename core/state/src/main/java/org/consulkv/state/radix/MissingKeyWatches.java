@@ -8,12 +8,33 @@ import org.consulkv.base.binary.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Watches for keys that do not exist yet: for the creation of one key, or of another key below a
-/// prefix that has at most one. The tree has no node that would change only then. All versions of a
-/// tree share this object.
+/// prefix that has at most one. The tree has no node that would change only then, and watching the
+/// nearest inner node would wake the reader for every write to a neighbour. So these watches are
+/// kept in two maps outside the tree, which all its versions share.
 ///
-/// No creation is missed, because a reader registers its watch first and then reads the current
-/// tree, while the writer publishes the tree first and then looks for watches. The writer therefore
-/// has to look up every created key: the size of a concurrent map may lag behind its contents.
+/// **States.** A key or prefix is absent from its map until the first watch adds an open
+/// [Watchers]. That is removed and then closed when a matching key is created, when the whole tree
+/// is replaced, or when its last watch ends. It is never reused: a later watch adds a new one.
+///
+/// **Invariants.**
+///
+/// - A closed [Watchers] is not in a map. So a reader that finds one closed gets another when it
+///   retries.
+/// - Whichever thread removes a [Watchers] closes it, which fires its watches. So no watch is left
+///   waiting where the writer cannot find it. A watch that registers just as the last one is
+///   cancelled may fire without a change.
+///
+/// **Why no creation is missed.** A reader registers its watch first and then reads the current
+/// tree, while the writer publishes the tree first and then looks for watches. In any interleaving,
+/// at least one of them sees the other's write: the writer fires the watch, or the reader finds the
+/// key and fires it itself. The writer therefore has to look up every created key, even if a map
+/// seems empty: the size of a concurrent map may lag behind its contents. A key that was created
+/// and removed again before the watch was registered does not fire it; the key is still missing.
+///
+/// **Finding the prefixes of a key.** All prefixes of a key sort at or before it, so [#fireCreated]
+/// walks down the sorted map from the key. At an entry that is not a prefix of the key, it jumps to
+/// their common prefix. That skips no match, because a longer prefix of the key would sort after
+/// that entry, and has been visited.
 ///
 /// Threading: thread-safe; [#publish], [#fireCreated] and [#fireAll] are called by the writer only.
 final class MissingKeyWatches<V> {
@@ -52,8 +73,8 @@ final class MissingKeyWatches<V> {
       return false;
     }
 
-    /// Called once for each watch that fired or was cancelled. If a new watch registers while the
-    /// last one is removed, it is fired without need.
+    /// Called once for each watch that fired or was cancelled; the last call removes this object
+    /// from its map. A watch that registers at that moment fires although nothing has changed.
     void unregister() {
       if (count.decrementAndGet() == 0 && registry.remove(key, this)) {
         close();

@@ -7,11 +7,34 @@ import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
 
 /// One version of a persistent, ordered map from byte strings to values. Keys are in the order of
-/// their unsigned bytes. Versions share nodes: a change copies only the path from the root to the
-/// changed key.
+/// their unsigned bytes. Queries need a consistent state while commands are being applied, and
+/// blocking queries need a notification when their part of it changes. Copy-on-write provides both:
+/// a change copies only the path from the root to its key, and versions share all other nodes.
 ///
-/// Reads add what their result depends on to a [WatchSet]: the leaf of a key, the node of a prefix,
-/// or the creation of what is missing.
+/// **Structure.** A leaf holds a whole key and its value. An [InnerNode] stands for a prefix, and
+/// has one child for each byte that follows it in some key. These invariants hold in every version:
+///
+/// - All keys below an inner node start with its prefix. A lookup therefore tests only one byte at
+///   each node, and compares the whole key or prefix once, at the end.
+/// - Each inner node except the root has two children, or a leaf and a child. So there are never
+///   more inner nodes below the root than keys.
+/// - An inner node's `lastIndex` is at least the index of every value below it.
+/// - The contents of a committed node never change; see [RadixTxn].
+///
+/// **Watches.** A node is open while it is part of the current version. The transaction that
+/// replaces or removes it closes it, which fires its watches and rejects new ones. A read adds to
+/// its [WatchSet] the points that any change of its result has to touch:
+///
+/// - For a key that exists, its leaf. Every write or removal of the key replaces that leaf.
+/// - For a prefix with several keys, the highest inner node that has exactly these keys. Every
+///   write under the prefix copies or removes that node, even one that only splits the edge above
+///   it.
+/// - For a missing key, or a prefix with at most one key, a point of [MissingKeyWatches] as well as
+///   any node that was found. No node would be replaced by such a creation and by nothing else.
+///
+/// A change between the read and the start of the watch is not lost: the node is closed by then or
+/// will be, and a watch on a closed node fires at once. A watch can fire although the result is the
+/// same, so the reader evaluates its query again.
 ///
 /// Threading: immutable, so thread-safe; reading takes no lock.
 public final class RadixTree<V> {

@@ -9,8 +9,34 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction on a tree. It marks the nodes that it creates with its token and changes them in
-/// place; all other nodes are copied first.
+/// Builds the next version of a [RadixTree] while readers use earlier ones, and records which
+/// watches that version has to fire.
+///
+/// Copying the path to the root for every change would copy the upper nodes once per key. So the
+/// transaction marks the inner nodes that it creates with its _token_, an object that is compared
+/// by identity, and changes those in place. It copies any other node first. Leaves are never
+/// changed, only replaced.
+///
+/// **Life cycle.** Changes, [#savepoint] and [#rollback] may come in any order. [#commit] returns
+/// the new version, the caller publishes it, and [#fireWatches] ends the transaction. Until then
+/// nothing that is shared has changed, so a transaction is aborted by dropping it.
+///
+/// **Invariants.**
+///
+/// - No node of a committed version or of a savepoint has the current token. [#commit],
+///   [#savepoint] and [#rollback] each take a new token, which freezes all existing nodes without
+///   visiting them. Only the result of [#current] can still change.
+/// - Every node of the original version that is no longer in the tree is in `replacedNodes`, or in
+///   a subtree in `removedSubtrees`. A change makes each inner node on its path writable, which
+///   records the original, and records the leaf or subtree that it takes out.
+/// - Every key that was created is in `created`, unless the tree was cleared. In that case all
+///   watches of missing keys fire.
+///
+/// **Why this is correct.** By the first invariant, readers need no lock, and a rollback only has
+/// to restore the root and truncate the three lists, which otherwise only grow. By the other two,
+/// [#fireWatches] reaches every watch whose part of the tree has changed. It must run after the new
+/// version is visible: a reader that woke earlier would read the old version again, and find its
+/// nodes closed.
 ///
 /// Threading: confined to the writer.
 public final class RadixTxn<V> {
@@ -167,7 +193,7 @@ public final class RadixTxn<V> {
   }
 
   /// Replaces all keys by those of an unrelated tree, without visiting them. That tree must not be
-  /// published itself.
+  /// published itself, because the two would share nodes and close them for each other.
   public void replaceBy(RadixTree<V> other) {
     clear();
     root = other.root;

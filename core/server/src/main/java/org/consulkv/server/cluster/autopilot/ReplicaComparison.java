@@ -27,9 +27,40 @@ import org.consulkv.state.ChecksumHistory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the data of this server with that of the others (ADR 0182). All servers apply the same
-/// commands, so their checksums at the same index are equal. A server reports itself as diverged if
-/// a majority of the voters agrees on another checksum. The leader also logs every difference.
+/// Detects that this server's state has diverged from that of the cluster, and triggers its repair
+/// (ADR 0182). Raft guarantees equal logs, not equal states: after a bug in applying a command or
+/// in loading a snapshot, a server would answer from wrong data indefinitely.
+///
+/// All servers apply the same commands, so their checksums at the same index must be equal. In each
+/// round, this server asks the other live members of the Raft group for a sample of their recent
+/// checksums, and pairs each with its own at that index. It then takes the latest index at which a
+/// majority of all voters, not counting itself, reports one checksum. The round ends in one of
+/// three ways:
+///
+/// - _Diverged:_ that checksum differs from this server's. [LogHealth#diverged] makes the state
+///   invalid, and the log replaces it by the leader's. Until then, this server offers no checksums
+///   and ignores those of others.
+/// - _Agreed:_ the checksums are equal.
+/// - _Undecided:_ there is no such majority, or one of the conditions below is not met.
+///
+/// Unless it has diverged itself, the leader also logs each server that differs from it, and
+/// reports it to autopilot through [#differs]. That alone repairs nothing, because the leader may
+/// be the one that is wrong.
+///
+/// **A server declares only itself diverged**, by the same rule whether it leads or not, and only
+/// if:
+///
+/// - Its state is valid and was not replaced during the round. Otherwise the pairs may describe a
+///   state that it no longer has.
+/// - No member ran another build when it last answered, because either build may have the bug.
+/// - It is a member of the Raft group, and each voter was counted once.
+///
+/// **Why this is safe.** Any two majorities share a voter, so at one index at most one checksum has
+/// a majority. The servers that have it keep their state, and only a minority of the voters can be
+/// declared diverged at that index. A server that is silent or too far behind gives no vote, while
+/// the majority is still that of all voters: it can delay a detection, but not cause one. With two
+/// voters, neither is ever outvoted. The majority is not proven right, so a repair keeps the old
+/// files.
 ///
 /// Threading: guarded by its own lock, which is not held during calls to other servers or the log.
 public final class ReplicaComparison {
@@ -39,8 +70,8 @@ public final class ReplicaComparison {
   /// Interval between comparisons.
   public static final Duration PERIOD = Duration.ofSeconds(10);
 
-  /// The interval after a start, when the state has been read from the disk, and during a
-  /// difference.
+  /// The interval after a start, when the state has just been read from disk, and while checksums
+  /// differ.
   static final Duration SHORT_PERIOD = Duration.ofSeconds(1);
 
   private static final int ROUNDS_AFTER_START = 20;
@@ -69,7 +100,8 @@ public final class ReplicaComparison {
     }
   }
 
-  /// @param pairs the newest first; empty if the server is silent, or far ahead or behind
+  /// @param pairs the newest first; empty if the server did not answer, has no valid state, or is
+  ///   far ahead or behind
   private record Answer(ClusterMember server, List<Pair> pairs) {}
 
   /// @param self this server's node id
@@ -165,8 +197,8 @@ public final class ReplicaComparison {
             failure == null ? received(server, report) : new Answer(server, List.of()));
   }
 
-  /// Looks up this server's checksums at once: they may be overwritten before the last server
-  /// answers.
+  /// Pairs the reported checksums with this server's as soon as the answer arrives. The history is
+  /// a ring buffer, and may have overwritten them by the time the slowest server answers.
   private synchronized Answer received(ClusterMember server, ChecksumReport report) {
     if (report.sameRelease()) {
       otherRelease.remove(server.id());

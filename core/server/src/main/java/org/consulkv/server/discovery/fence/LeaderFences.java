@@ -15,8 +15,37 @@ import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 
-/// The current fence of each node: a random number that its agent's writes must carry. Fences are
-/// not replicated. A leader that does not know one refuses the write, and the agent gets a new one.
+/// Keeps a delayed write of an agent from overwriting its later writes (ADR 0619). An agent that
+/// gets no answer repeats its write and continues, but the first call may still arrive, from a send
+/// buffer or a suspended follower. It would then restore a deregistered service or an old status.
+///
+/// A _fence_ is a fencing token: a random number that the leader issues for one node and one Raft
+/// term. The agent sends it with each write. It requests a new one at its start, after a write of
+/// unknown outcome and after a refusal, and waits for it before it writes again.
+///
+/// **States of a node.**
+///
+/// - _No valid fence:_ none was issued here, it is from another term, or it was evicted. Fences are
+///   not replicated. [#admit] refuses every write that carries a fence.
+/// - _Draining:_ [#renew] has replaced the fence, and withholds the new one until the writes that
+///   were admitted earlier have ended. It can be called in any state.
+/// - _Active:_ the agent has the fence, and [#admit] starts the writes that carry it.
+///
+/// **Invariant.** When [#renew] completes, no write with an earlier fence of that node is running
+/// on this server, and none can start.
+///
+/// **Why it holds.** [#admit] compares the fence and records the write under the lock under which
+/// [#renew] replaces the fence and collects the recorded writes. So an old write either came first
+/// and is awaited, or comes second and is refused. The set of running writes passes from each fence
+/// to the next, so overlapping renewals await it too. Losing a fence never admits a write: the
+/// agent is refused and requests another. [RenewFence] passes the read barrier first, so that a
+/// deposed leader does not issue one.
+///
+/// **Limits.** A write with [#NONE] is neither checked nor awaited. Beyond [#MAX_NODES] nodes, the
+/// oldest fence is evicted together with its set of running writes, which the next renewal then
+/// does not await. The fence is not checked when the command is applied, so an admitted write can
+/// be late if this server loses and regains the leadership before it appends it. Anti-entropy
+/// corrects the catalog in these cases.
 ///
 /// Threading: guarded by its own lock, which is not held while writes start.
 public final class LeaderFences {
@@ -28,11 +57,12 @@ public final class LeaderFences {
   private final LongSupplier term;
   private final RandomSource randomSource;
 
-  /// The oldest first, by the hash of the node's name, whose length the caller chooses.
+  /// The fences in the order of their last renewal, the oldest first. The key is a hash of the
+  /// node's name, so that a caller cannot use up memory with long names.
   private final SequencedMap<Bytes, Fence> fences = new LinkedHashMap<>();
 
-  /// @param running the unfinished writes with this fence and with earlier ones; those of an
-  ///   earlier term may be retried in this one
+  /// @param running the unfinished writes with this fence and with earlier ones. Those of earlier
+  ///   terms are kept, because they may still be retried in this term
   private record Fence(long value, long term, Set<CompletableFuture<Void>> running) {}
 
   /// @param term returns the current Raft term

@@ -19,9 +19,37 @@ import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.state.Reservation;
 
-/// A pass through the [Gateway] that has ended before its result, and what follows it: the request
-/// is forwarded, starts again after a wait, or fails. A request that is answered at once needs
-/// none.
+/// A pass through the [Gateway] that has ended without a result. It decides what happens next. A
+/// request that is answered at once creates no such object.
+///
+/// Many failures only mean that this server is the wrong one, or is behind: it has lost the
+/// leadership, or has not applied a new token yet. The client should not see those. But a retry
+/// must not run a write twice, and must not turn a real denial into an endless loop.
+///
+/// **Transitions.** An attempt is followed by one of these:
+///
+/// - _Forward_ ([#sendTo]): another agent answers. If the [Forward] returns the request, for
+///   example because this server has become the leader, it starts again here.
+/// - _Repeat_ ([#repeat], [#repeatAfter], [#repeatAfterBarrier]): it starts again at
+///   [Gateway#start], at once or after a wait. If the wait fails, [#rerouteOrFail] decides.
+/// - _Fail_: the front end gets the error, because [#recover] or [#rerouteOrFail] found no remedy.
+///
+/// **A request has one attempt at a time.** Each method takes exactly one transition, and the stage
+/// that calls it returns without doing more. After a wait, the request continues on the executor of
+/// its [Envelope], not on the thread of the log that ended the wait.
+///
+/// **No write is repeated after it may have had an effect.** The stages before the operation change
+/// no replicated state, and an action must throw only before its first change. Once an action has
+/// returned its future, [ActionRequest] allows another attempt for two failures only: there was no
+/// leader, so the command is not in the log, or a query has read keys that a large command has
+/// reserved. An unknown outcome is reported to the front end, and never retried.
+///
+/// **Retries are limited.** The two remedies for a denial, the read barrier and a refresh of the
+/// token, are recorded in the [History] and skipped if it has them, so the denial after them is
+/// final. The [Forward] stops retrying for a leader after `rpc_hold_timeout`. Each wait for a
+/// reservation has the timeout of [ReservationWait]; the number of these waits has no limit.
+///
+/// Threading: immutable; the envelope and the admission are used by one attempt at a time.
 record Attempt(Gateway gateway, Envelope envelope, Admission admission, History history) {
   /// Decides what follows an error of a stage. Nothing has been changed yet, so the request may be
   /// repeated. The first remedy that applies is used:
@@ -55,8 +83,8 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
     }
   }
 
-  /// Waits for the end of a reservation that is in the way, or sends the request to a server that
-  /// has a leader and a usable state. Reports any other failure to the front end.
+  /// Repeats the request after the reservation that blocked it has ended, or sends it to the leader
+  /// if this server lacks a leader or a usable state. Reports any other failure to the front end.
   void rerouteOrFail(RuntimeException failure) {
     Reservation reservation = ReservationWait.causeOf(failure);
     Destination next = gateway.routing.afterFailure(this, failure);
@@ -96,7 +124,8 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
     }
   }
 
-  /// Runs a request that was sent to the leader here after all.
+  /// Restarts a request that the [Forward] has returned, and records that it now runs on this
+  /// server. Otherwise the routing would send it to the leader again.
   private void comeBack() {
     with(history.with(RETURNED).with(READ_HERE)).repeat();
   }

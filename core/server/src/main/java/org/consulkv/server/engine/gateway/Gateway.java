@@ -22,28 +22,41 @@ import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the requests of all front ends through the same stages, in two steps:
+/// Takes the requests of all front ends through the same stages, so that no endpoint can omit a
+/// check (ADR 0229). There are two steps:
 ///
 /// ```
 /// admit(envelope)            audit, limit, route, authenticate
 /// run(admitted, operation)   route, validate, authorize, barrier, run or wait, filter
 /// ```
 ///
-/// The first step needs nothing of the body, so a request that another agent answers is forwarded
-/// unparsed. Its result, [Admitted], is the only way into the second step. A front end parses the
-/// request between the two, and may run several operations for it. One that has its operation
-/// already calls `execute` or `read`, which take both steps. A client agent runs no operations: it
-/// forwards them.
+/// The first step does not need the body, so a request that another agent answers is forwarded
+/// unparsed. A front end parses the request between the two steps, and may run several operations
+/// for it. One that has its operation already calls `execute` or `read`, which take both steps. A
+/// client agent runs no operations: it forwards them.
 ///
-/// **Waiting.** No stage blocks. A stage that needs a token from another server, a leader or the
-/// barrier ends the attempt, and the request starts again at [#start] when the wait is over. So it
-/// never continues with a token, a permission or a leader that it has seen before a wait, and no
-/// stage needs code for resuming. In return, the stages between [#start] and the operation itself
-/// must have no effect. The audit event and the limit precede [#start], and so are passed once.
+/// **Attempts.** One pass through the stages is an attempt. It ends in one of four ways: the
+/// operation runs, the request is forwarded, it waits, or a stage throws. [Attempt] handles the
+/// last three. No stage blocks: one that needs a token from another server, a leader or the read
+/// barrier ends the attempt, and the request starts again at [#start] when the wait is over. The
+/// next attempt knows its predecessors only from an immutable [History].
 ///
-/// **Retries.** An attempt knows its predecessors only from an immutable [History]. Errors are
-/// exceptions, and [Attempt#recover] is the one place that decides whether another attempt may
-/// succeed.
+/// **Invariants.**
+///
+/// - An operation runs only in an attempt that has itself routed and authorized it.
+/// - A query runs only after its request has passed the [ReadBarrier].
+/// - A request is charged to the limits once, however many attempts it takes.
+///
+/// **Why they hold.** Only [#runOperation] starts an operation, and it needs an authenticated
+/// caller. That comes from the same attempt, or from an [Admitted], which only the gateway creates
+/// and whose token it checks again. Because a wait restarts the request, no stage continues with a
+/// token, a permission or a leader from before the wait, and none needs code for resuming. In
+/// return, the stages between [#start] and the operation must be safe to repeat. The audit event
+/// and the server's limit precede [#start]. The token's limit follows it, so the [Envelope] records
+/// that it was charged.
+///
+/// A blocking query waits after all stages. [ReadRequest] therefore checks the caller's permissions
+/// again before it delivers the result, and starts another attempt if they have changed.
 ///
 /// Threading: thread-safe. No method blocks. The attempts of one request never overlap.
 public final class Gateway {
@@ -75,7 +88,8 @@ public final class Gateway {
     return new Gateway(tokens, new Routing(datacenter, "", null), null, null);
   }
 
-  /// The same gateway for a front end that accepts further tokens.
+  /// Returns a copy that resolves tokens with another source, for a front end that accepts
+  /// additional tokens.
   public Gateway with(TokenSource otherTokens) {
     return new Gateway(otherTokens, routing, meter, engine);
   }
@@ -191,8 +205,9 @@ public final class Gateway {
     return reader.future;
   }
 
-  /// Returns the caller of a query that would pass all stages up to the barrier without a wait;
-  /// null for any other. A front end may then repeat an answer that it has from the same state.
+  /// Returns the caller of a stale query that this server can answer at once: the state is usable
+  /// and recent enough, and the token is loaded and valid. Returns null for any other query. With a
+  /// caller, a front end may reuse a response that it has cached for the same state.
   public @Nullable Caller immediateCaller(String secret, QueryOptions options) {
     ReadBarrier reads = engine().reads();
     try {
@@ -220,8 +235,8 @@ public final class Gateway {
   /// Begins an attempt, with the stages of the first step that are repeated: route and
   /// authenticate.
   ///
-  /// A token may be newer than this agent's knowledge of it. A client's request is tried at once,
-  /// and [Attempt#recover] refreshes its token after a denial. The call of an agent, which has no
+  /// This agent may not know a new token yet. A client's request is tried at once, and
+  /// [Attempt#recover] refreshes its token after a denial. The call of an agent, which has no
   /// [Forward], gets no such refresh, so its token is loaded first.
   void start(Envelope envelope, Admission admission, History history) {
     if (admission instanceof Request request && request.cancelled) {
@@ -246,7 +261,8 @@ public final class Gateway {
     }
   }
 
-  /// The front end may have waited since the admission, so the token may have changed.
+  /// Runs the second step, or restarts the request if its token has changed. The front end may have
+  /// waited since the admission.
   private void run(Admitted admitted, Request request) {
     if (admitted.caller().isCurrent()) {
       runOperation(request, admitted.caller(), admitted.history.inherited());
@@ -260,11 +276,11 @@ public final class Gateway {
   /// The request is routed again, because its operation may need another server than its front end
   /// assumed.
   ///
-  /// A query passes the barrier after its authorization, so that a caller without permission causes
-  /// no round of the leader. A read then continues if it did not have to wait, because it takes its
-  /// own snapshot. An action runs on the snapshot in which it was authorized, so it starts again to
-  /// get one from after the barrier. An action whose permission or datacenter depends on stored
-  /// data passes the barrier first.
+  /// A query passes the barrier after its authorization, so that a caller without permission cannot
+  /// make the leader contact a majority. If the barrier completes at once, a read continues,
+  /// because it takes its own snapshot. An action that is a query runs on the snapshot in which it
+  /// was authorized, so it always starts again to get one from after the barrier. An action whose
+  /// permission or datacenter depends on stored data passes the barrier before its authorization.
   void runOperation(Request request, Caller caller, History before) {
     Envelope envelope = request.envelope;
     Operation operation = request.operation();

@@ -21,8 +21,37 @@ import org.consulkv.state.store.AuthorizedCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.jspecify.annotations.Nullable;
 
-/// Proposes commands to the replicated log. Everything that depends on time or randomness has been
-/// decided before.
+/// Checks commands and proposes them to the replicated log. A committed command cannot be
+/// withdrawn: every server must apply it, and may replay it at each start. One that a server cannot
+/// decode, does not know or has no memory for would stop that server, so it has to be refused here.
+///
+/// **Stages.** A command of [#propose] passes these in order:
+///
+/// 1. _Checked:_ writes are not paused, its names are valid, and the [MemoryGuard] admits its size.
+///    It is stamped with the time if it needs one, and encoded. If [CommandSize] has an estimate
+///    for it, as for most commands other than plain key writes, it is also decoded as a test.
+/// 2. _Waiting:_ for [StateUpgrade] to raise the state version if the command needs a later one,
+///    and then in the [CommandQueue], which is fair among callers.
+/// 3. _Proposed:_ if the log has no leader, the command returns to the queue, until another server
+///    leads or `rpc_hold_timeout` has passed.
+/// 4. _Ended:_ applied with an [Outcome], refused, or failed with [ErrorKind#UNKNOWN_OUTCOME].
+///
+/// [#proposeAsLeader] skips the checks of stage 1, and does not retry in stage 3.
+///
+/// **Invariants.**
+///
+/// - Applying a command needs no clock or randomness. Both are decided before it is encoded, and
+///   each retry sends the same bytes.
+/// - One call appends its command at most once. [LeaderRetry] repeats it only after a failure that
+///   proves that it was not appended.
+/// - A command with owners is applied only to the entries for which it was authorized. Other
+///   commands may replace these while it waits, so the owners travel with it and are compared
+///   during apply. A mismatch changes nothing, which makes the retries of [#untilOwnersHold] safe.
+/// - [#propose] acknowledges nothing while writes are paused. It tests the condition again after
+///   the command was applied, and reports an unknown outcome if the pause has begun meanwhile.
+///
+/// Commands that are proposed concurrently may be applied in any order. A caller that needs an
+/// order waits for the first outcome.
 ///
 /// Threading: thread-safe.
 public final class CommandProposer {
@@ -73,8 +102,9 @@ public final class CommandProposer {
     paused = other.paused;
   }
 
-  /// A proposer for commands that agents repeat if their effect is lost, like those of
-  /// [#proposeAsLeader]. They do not prevent the next copy from a followed cluster.
+  /// Returns a proposer that marks its commands as automatic, as [#proposeAsLeader] does. Use it
+  /// for commands that agents repeat if their effect is lost. Unlike a client's write, such a
+  /// command does not prevent the next copy from a followed cluster from replacing the state.
   public CommandProposer automatic() {
     return new CommandProposer(this);
   }
@@ -90,14 +120,15 @@ public final class CommandProposer {
     return log.leader().filter(leader -> !leader.equals(log.status().id())).isPresent();
   }
 
-  /// Proposes a command in the server's own share: only for requests whose number another limit
-  /// bounds, or which must keep their order with those of [#proposeAsLeader].
+  /// Proposes a command as the server itself, so that no caller is charged for it in the fair
+  /// queue. Use it only for requests whose number another limit bounds, or which must keep their
+  /// order with those of [#proposeAsLeader].
   public CompletableFuture<Outcome> propose(Command command) {
     return propose(command, CallerId.SYSTEM);
   }
 
-  /// Proposes a command in its caller's turn. The future completes on the log's thread when the
-  /// command is durable and applied, or fails with an [ApiException].
+  /// Proposes a command, and charges it to the caller in the fair queue. The future completes on
+  /// the log's thread when the command is durable and applied, or fails with an [ApiException].
   public CompletableFuture<Outcome> propose(Command command, CallerId caller) {
     return propose(command, caller, NO_AUTHOR, List.of());
   }
@@ -142,8 +173,8 @@ public final class CommandProposer {
     return outcome;
   }
 
-  /// Decoders have limits. A command in the log that exceeds one would stop all servers, and again
-  /// at each start.
+  /// Refuses a command that exceeds a limit of its decoder. In the log, it would stop all servers,
+  /// and again at each start.
   private static void requireDecodable(Bytes encoded) {
     try {
       var _ = CommandCodec.read(encoded);
@@ -176,12 +207,13 @@ public final class CommandProposer {
   }
 
   /// Whether the command would have to wait for a rollback or sync of its keys. Later commands,
-  /// such as the end of a session, pass it meanwhile.
+  /// such as the end of a session, can overtake it during that wait.
   public boolean waitsForKeys(Command command) {
     return queue.isAffected(command);
   }
 
-  /// Checks and proposes a command that [#waitsForKeys] again when these are free.
+  /// Runs the attempt when the keys of a command that [#waitsForKeys] are free. The attempt must
+  /// repeat its checks before it proposes, because the state may have changed during the wait.
   public CompletableFuture<Outcome> whenKeysAreFree(
       Command command, CallerId caller, Supplier<CompletableFuture<Outcome>> attempt) {
     return queue.afterReservation(caller, CommandCodec.encode(command), attempt);

@@ -16,8 +16,38 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
 
-/// Prepares reads: first wait for [#barrier], then run the query on [#snapshot]. Decides for all
-/// front ends whether the state of this server may be used (ADR 0612 and 0613).
+/// Decides for all front ends whether this server's state may answer a read (ADR 0612 and 0613). A
+/// reader first waits for [#barrier], and then runs its query on [#snapshot].
+///
+/// Followers answer reads from their own state, which can be too old, or not a state of the cluster
+/// at all. An empty or damaged store would report that keys, services and tokens do not exist, and
+/// clients would cache that answer or act on it.
+///
+/// **States.** This class stores none. It derives them on each call from the health of the log:
+///
+/// - _No valid state:_ from the start until the state is loaded or fetched, and from the detection
+///   of damage or divergence until the repair. No read is answered, not even a stale one.
+/// - _Degraded follower:_ the state is valid, the server is unhealthy, and it knows a leader. The
+///   barrier refuses reads that must be current. [#prefersLeader] advises sending stale reads to
+///   the leader too, but [#snapshot] still serves them.
+/// - _Serving:_ any other server with a valid state. A read that must be current waits for the read
+///   barrier of the log. A follower that does not catch up quickly refuses it.
+///
+/// A refusal is an [UnusableStateException], which means that another server should answer.
+/// Independently of these states, a server [is unconfirmed][#isUnconfirmed] from its start until it
+/// has led or caught up with a leader. It then gives no [Freshness#LEADERLESS] answers.
+///
+/// **Invariants.**
+///
+/// - After a barrier with the result [Freshness#CURRENT], [#snapshot] has every write that was
+///   acknowledged before the barrier was requested. That result comes only from a successful
+///   [ReplicatedLog#tryReadBarrier], which completes after those writes were applied here. A
+///   snapshot from before the barrier has no such guarantee.
+/// - A weaker result is returned only if the [QueryOptions] permit it. A stale query whose limit of
+///   age or minimum index is not met is treated as a default one.
+/// - [#snapshot] returns no state that is known to be invalid. The barrier cannot ensure this:
+///   stale reads skip it, and the state can become invalid afterwards. So [#snapshot] checks before
+///   it reads the store, in case a repair ends meanwhile, and after, in case one begins.
 ///
 /// Threading: thread-safe.
 public final class ReadBarrier implements ReplicaStatus {
@@ -41,7 +71,7 @@ public final class ReadBarrier implements ReplicaStatus {
 
   /// Completes when [#snapshot] satisfies the consistency mode. If `isDone` is true, the caller can
   /// continue on its own thread; otherwise the future completes on a thread of the log, which must
-  /// not be blocked. Fails with an [ApiException], which is an [UnusableStateException] if the
+  /// not be blocked. Fails with an `ApiException`, which is an [UnusableStateException] if the
   /// leader has to answer.
   public CompletableFuture<Void> barrier(Consistency consistency) {
     return barrier(consistency, CallerId.SYSTEM);
@@ -55,9 +85,10 @@ public final class ReadBarrier implements ReplicaStatus {
     };
   }
 
-  /// As [#barrier(Consistency)], with the exceptions that the options of a query make.
+  /// As [#barrier(Consistency)], but applies the query's limits for stale and leaderless answers,
+  /// and returns the guarantee that the answer will have.
   ///
-  /// @param caller the one whose share the request uses while there is no leader
+  /// @param caller is charged for the request while it waits for a leader
   public CompletableFuture<Freshness> barrier(QueryOptions options, CallerId caller) {
     if (permitsMissingLeader(options) && !contact().knownLeader()) {
       return CompletableFuture.completedFuture(Freshness.LEADERLESS);
@@ -82,7 +113,8 @@ public final class ReadBarrier implements ReplicaStatus {
     });
   }
 
-  /// Whether the present state is recent enough for a query, without a word from the leader.
+  /// Whether the query accepts a stale answer and the present state is recent enough for it, so
+  /// that the leader need not be asked.
   public boolean permitsStale(QueryOptions options) {
     return options.consistency() == Consistency.STALE
         && options.minIndex() <= index()
@@ -104,8 +136,8 @@ public final class ReadBarrier implements ReplicaStatus {
         () -> attempt(isTooSick(), () -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
   }
 
-  /// Completes when a change that a new leader makes by itself has been applied here, or after
-  /// `rpc_hold_timeout`. Never fails.
+  /// Waits for a change that a new leader makes on its own initiative. Completes when the local
+  /// state passes the test, or after `rpc_hold_timeout`. Never fails.
   public CompletableFuture<Void> awaitLeaderDuty(Predicate<Snapshot> isDone) {
     return leaderWait
         .call(
@@ -152,7 +184,8 @@ public final class ReadBarrier implements ReplicaStatus {
     return !condition.hasValidState() || (!condition.isHealthy() && followsLeader());
   }
 
-  /// A leader has the state even if that is empty.
+  /// Whether the state has been loaded or fetched. A leader's state always counts, even if it is
+  /// empty, as in a new cluster.
   private boolean hasState() {
     return log.health().startup().hasState() || log.leads();
   }

@@ -16,8 +16,38 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers on a server how the latest view of each subject differs from its predecessors. All
-/// callers with equal permissions get the same object for one index, and so share its encodings.
+/// Remembers how the latest view of each subject differs from its predecessors, so that a server
+/// can send a subscriber the changed rows instead of all rows (ADR 0660). A subject is a set of
+/// rows, such as the instances of a service; a [View] has those that a caller may read at one
+/// index.
+///
+/// The server keeps nothing per subscriber. A subscriber sends the [Position] and the digest of its
+/// view. If those match a recent predecessor in the [Revisions], it gets the changes; otherwise it
+/// gets all rows. Callers with equal permissions share one view object, and so its encodings.
+///
+/// **States of an entry.** There is one entry for each subject, timeline, set of permissions and
+/// generation of the store.
+///
+/// - _Absent or empty:_ the next evaluation reads the rows and starts a history without
+///   predecessors. Eviction from the bounded cache returns any entry to this state.
+/// - _Current:_ it has the latest view and its revisions. An evaluation at the same position, or of
+///   an older snapshot, gets that view. A later one reads the rows, and records the difference as
+///   one more step of the history.
+/// - _Revisions only:_ the garbage collector has cleared the softly referenced view. The next
+///   evaluation reads the rows again, and continues the history unless its position is older.
+///
+/// **Invariants.**
+///
+/// - The steps of an entry form one chain, in the order of their indexes. An entry advances under
+///   its lock, and an evaluation that was overtaken uses the later view instead of adding its own.
+/// - In the entries of [#view], equal positions mean equal rows. [RowSubject#head] promises that
+///   within a timeline. A repair can change rows without changing an index, but it changes the
+///   generation, and so starts new entries. A [#selection] has no generation, and compares digests.
+///
+/// **Why the changes are right.** A step compares the ids and revisions of two complete views, so
+/// it does not matter how many writes lay between them. This requires that a row gets a new
+/// revision whenever it changes. The digest detects a subscriber whose rows came from a diverged
+/// server. Losing an entry or a step only costs a transfer of all rows.
 ///
 /// Threading: thread-safe; each entry is guarded by its own lock.
 public final class ViewHistory {
@@ -25,7 +55,7 @@ public final class ViewHistory {
 
   private final BoundedCache<Key, Entry<?>> entries;
 
-  /// @param generation see [Store#generation]
+  /// @param generation see `Store.generation`
   private record Key(Subject<?> subject, long timeline, long permissions, long generation) {
     static Key of(Subject<?> subject, Position position, ReadContext context) {
       return new Key(
@@ -95,11 +125,12 @@ public final class ViewHistory {
     return view;
   }
 
-  /// Returns some rows of a view, or of a later one, as a view with its own history. Client agents
-  /// call it too. Use the result only to read rows and changes.
+  /// Returns a subset of the rows of a view, or of a later one, as a view with its own history.
+  /// Client agents call it too. Use the result only to read rows and changes.
   ///
-  /// @param rules a hash of the view's permissions and of all else that selects the rows
-  /// @param id sorts like that of the subject; the changes name removed rows by it
+  /// @param rules a hash of the view's permissions and of everything else that selects the rows
+  /// @param id returns the id by which the changes name a removed row. It must sort the rows in the
+  ///   same order as the subject's id
   public <E> View<E> selection(
       View<E> whole, long rules, Function<E, Bytes> id, Supplier<List<E>> rows) {
     var position = new Position(whole.position().timeline(), rules, whole.index());
@@ -126,11 +157,13 @@ public final class ViewHistory {
     private volatile @Nullable Revisions revisions;
     private long stateIndex;
 
-    /// No budget counts the rows, which the state may have replaced, or their encodings.
+    /// The latest view. The reference is soft because no memory budget counts its encodings, or its
+    /// rows, which the state may have replaced since.
     private SoftReference<@Nullable View<E>> latest = new SoftReference<>(null);
 
-    /// An evaluation may be overtaken by one of a later state. It then uses that view, because no
-    /// subscriber could continue from one that is missing in the history.
+    /// Returns the latest view if it has this position, or was read at this index of the state or a
+    /// later one; otherwise null. An evaluation that was overtaken must use the later view: its own
+    /// would be missing from the history, so no subscriber could continue from it.
     synchronized @Nullable View<E> atLeast(Position position, long index) {
       View<E> view = latest.get();
       return view != null && (view.position().equals(position) || stateIndex >= index)
@@ -138,7 +171,8 @@ public final class ViewHistory {
           : null;
     }
 
-    /// Whether a selection is from other rows at the same index, as before the repair of a server.
+    /// Whether this selection was made from a view with the same index but another digest. That
+    /// happens when the earlier view came from a diverged server.
     synchronized boolean isReplacedBy(View.Head whole) {
       View<E> view = latest.get();
       return view != null
