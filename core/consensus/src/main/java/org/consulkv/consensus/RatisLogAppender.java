@@ -306,9 +306,13 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
       try {
         return newAppendEntriesRequest(CallId.getAndIncrement(), heartbeat);
       } catch (RaftLogIOException e) {
-        ((RatisStateMachine<?>) getServer().getStateMachine()).readFailed();
+        readFailed();
         throw e;
       }
+    }
+
+    private void readFailed() {
+      ((RatisStateMachine<?>) getServer().getStateMachine()).readFailed();
     }
 
     @Override
@@ -382,6 +386,7 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
             .addKeyValue("snapshot", sent.getTermIndex())
             .setCause(e)
             .log("failed to send snapshot, will retry");
+        readFailed(); // the follower may have found the file damaged
         return false;
       }
     }

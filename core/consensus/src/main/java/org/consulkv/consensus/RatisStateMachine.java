@@ -59,7 +59,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     /// Called on the thread that writes the log, before it syncs entries.
     default void beforeSync() {}
 
-    /// The leader could not read an entry for a follower.
+    /// The leader could not read an entry for a follower, or could not send it a snapshot.
     default void readFailed() {}
   }
 

@@ -41,15 +41,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariants:
 ///
-/// - A received file enters the snapshot directory only when it is complete and synced, and no
+/// - A received file enters the snapshot directory only when it is complete, synced and matches its
+///   checksum. Damage on the leader's disk would otherwise replace this server's intact log. No
 ///   older snapshot is deleted for it. Only then is the log purged. So at every moment, the
 ///   snapshots and the log on disk cover all committed entries that they covered before.
 /// - The members are durable before the snapshot is. Otherwise a crash could leave a server whose
 ///   snapshot hides configuration changes, and its outdated members might elect a second leader.
 /// - The path of the file is derived from the snapshot's term and index, never chosen by the
 ///   sender.
-///
-/// The snapshot's own checksum is verified when it is loaded, not here.
 ///
 /// Threading: thread-safe; Ratis holds the lock of its server while it writes a snapshot.
 final class SnapshotReceiver implements StateMachineStorage {
@@ -154,6 +153,7 @@ final class SnapshotReceiver implements StateMachineStorage {
     InstallSnapshotRequestProto request = PART.get().request;
     SnapshotChunkProto part = request.getSnapshotChunk();
     TermIndex at = TermIndex.valueOf(part.getTermIndex());
+    new SnapshotFiles.Snapshot(file(part), at).verify(Files::newInputStream);
     // The configuration first: with the snapshot alone, this server would continue with outdated
     // members, which may elect a second leader.
     if (request.hasLastRaftConfigurationLogEntryProto()) {

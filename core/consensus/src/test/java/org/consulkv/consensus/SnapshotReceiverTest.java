@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.consulkv.consensus.RatisLogConfig.Snapshots;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.testkit.machine.Await;
@@ -66,6 +67,25 @@ class SnapshotReceiverTest {
     assertThat(files(incoming(follower))).isEmpty();
     RestartableLog restarted = follower.reopen();
     assertThat(restarted.stateMachine().commands()).isEqualTo(leader.stateMachine().commands());
+  }
+
+  @Test
+  void refusesADamagedSnapshotUntilTheLeaderHasReplacedIt() throws IOException {
+    RestartableLog follower = servers.start("n1", List.of());
+    leader.log().membership().put(new Peer("n1", "", false)).orTimeout(20, SECONDS).join();
+    Await.until(() -> follower.stateMachine().commands().contains("first"));
+    servers.stop(follower);
+    leader.commitMany("x".repeat(60_000), 300); // more than a segment, which is purged
+    compact(leader);
+    Damage.flipSnapshot(leader);
+
+    servers.restart(follower);
+    Await.until(() -> follower.stateMachine().commands().equals(leader.stateMachine().commands()));
+
+    assertThat(follower.config().directory().resolve("damaged")).doesNotExist();
+    for (Path snapshot : files(follower.snapshots())) {
+      new SnapshotFiles.Snapshot(snapshot, TermIndex.INITIAL_VALUE).verify(Files::newInputStream);
+    }
   }
 
   @Test
