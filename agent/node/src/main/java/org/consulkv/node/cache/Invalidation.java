@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// A delayed reply must not bring back what was invalidated. The state is updated before the views
 /// are tested, and [Subscription] checks [#isObsolete] and stores a reply under the lock that the
 /// test also takes. So the reply is either stored first and then tested, or rejected. This does not
-/// cover repairs, whose index belongs to one server, or a token whose entry was evicted or
-/// overwritten by a concurrent reply.
+/// cover repairs, whose index belongs to one server, or a token whose entry was evicted.
 ///
 /// Threading: thread-safe. Two replies may report the same cause.
 final class Invalidation {
@@ -113,7 +112,8 @@ final class Invalidation {
 
   /// Returns empty if the reply shows nothing new about its token. A token that this datacenter
   /// does not know also loses its views of the others, which may be out of reach.
-  Optional<Test> ofToken(String datacenter, Bytes tokenHash, Provenance reply, boolean isRevoked) {
+  synchronized Optional<Test> ofToken(
+      String datacenter, Bytes tokenHash, Provenance reply, boolean isRevoked) {
     List<?> token = List.of(datacenter, tokenHash);
     Provenance known = tokens.get(token);
     if (reply.cluster() == 0

@@ -11,8 +11,8 @@ import org.consulkv.server.engine.log.Freshness;
 import org.jspecify.annotations.Nullable;
 
 /// The earlier attempts of a request, as far as its next attempt must know them. The first attempt
-/// has [#NONE]; whatever starts a request again passes a new value. Each remedy is recorded here
-/// and tried once, so no request repeats forever.
+/// has [#NONE]; whatever starts a request again passes a new value. The remedies that are recorded
+/// here are tried once each. [Attempt] describes the wait that is not.
 ///
 /// @param barrier the result of the read barrier; null until the request has passed it
 record History(Set<Event> events, @Nullable Freshness barrier) {

@@ -174,10 +174,10 @@ public final class ViewHistory {
     /// Whether this selection was made from a view with the same index but another digest. That
     /// happens when the earlier view came from a diverged server.
     synchronized boolean isReplacedBy(View.Head whole) {
-      View<E> view = latest.get();
-      return view != null
-          && view.index() == whole.position().index()
-          && view.head().digest() != whole.digest();
+      Revisions known = revisions;
+      return known != null
+          && known.position().index() == whole.position().index()
+          && known.digest() != whole.digest();
     }
 
     /// @param hash null to keep the digest of the head
