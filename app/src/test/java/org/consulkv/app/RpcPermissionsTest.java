@@ -127,7 +127,6 @@ class RpcPermissionsTest {
               answer -> !answer.startsWith(REFUSED));
       case "vitals.examine" ->
           new Call("operator = \"read\"", secret -> message(1, secret), "ca.pem");
-
       case "auto-encrypt.sign" ->
           new Call(
               "node \"n\" { policy = \"write\" }",

@@ -138,7 +138,6 @@ record ClusterNode(
             (name, peer, audit) -> claims.requireClientAgent(peer, name, audit));
     server.tokens().connect(RemoteTokens.forSickServer(operations));
     server.configureRemovalBrake(config.removalBrake());
-
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())
         .addTo(node.rpcMethods());
@@ -345,7 +344,6 @@ record ClusterNode(
 
   @Override
   public void close() {
-
     router.close();
     if (serverNode != null) {
       serverNode.close();

@@ -167,7 +167,6 @@ public final class HttpServer implements AutoCloseable {
     if (audit.isEnabled()) {
       agent.rpc().audit().connect(new AuditedCalls(audit, api.access()));
     }
-
     LOG.atDebug()
         .addKeyValue("methods", agent.rpc().names())
         .log("serving the calls of other agents");

@@ -63,7 +63,6 @@ final class ForwardingCluster implements AutoCloseable {
   private HttpServer start(
       String name, Optional<Server> server, Leadership leadership, String... settings) {
     Router router = network.router("dc1", leadership, timers);
-
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
     server.ifPresent(it -> it.tokens().connect(RemoteTokens.forSickServer(agent.cluster())));

@@ -306,7 +306,6 @@ final class RaftTransport implements RaftServerRpc {
     try {
       request.writeTo(out);
       out.writeByteArray(CLUSTER_IDENTITY_FIELD, cluster);
-
       out.checkNoSpaceLeft();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot encode a Raft message", e);

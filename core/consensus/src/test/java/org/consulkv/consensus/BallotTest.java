@@ -60,7 +60,6 @@ class BallotTest {
   @Test
   void aVoteCarriesTheCompletenessOfTheLog() {
     RequestVoteReplyProto plain = RequestVoteReplyProto.getDefaultInstance();
-
     assertThat(LogCompleteness.of(DOUBTING.addTo(plain))).isEqualTo(DOUBTING);
   }
 

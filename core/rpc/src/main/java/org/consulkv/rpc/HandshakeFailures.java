@@ -54,7 +54,6 @@ public final class HandshakeFailures {
   }
 
   private void log(@Nullable SocketAddress peer, String reason, boolean notable) {
-
     Object address =
         peer instanceof InetSocketAddress inet
             ? AddressFormat.hostPort(inet.getHostString(), inet.getPort())

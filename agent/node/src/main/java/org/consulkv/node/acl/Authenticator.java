@@ -27,7 +27,6 @@ public final class Authenticator implements TokenSource {
     this.enabled = enabled;
     this.source = source;
     this.tokens = tokens;
-
     recovery = ResolvedToken.forRecovery(node);
   }
 

@@ -283,7 +283,6 @@ public final class RemoteTokens implements TokenSource {
     if (answer == null) {
       token.failedNanos = clock.getAsLong();
     } else {
-
       token.answer = answer;
       token.answeredNanos = clock.getAsLong();
     }

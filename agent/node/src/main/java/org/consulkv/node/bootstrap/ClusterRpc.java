@@ -163,7 +163,6 @@ public final class ClusterRpc implements BootstrapClient, ServerClient, ClusterI
 
   /// Ignores the checksums of another cluster, whose indexes stand for other commands.
   private ChecksumReport comparable(ChecksumSample sample) {
-
     return new ChecksumReport(
         sample.cluster().equals(file.cluster()) ? sample.checksums() : List.of(),
         sample.release().equals(Release.current().description()));

@@ -62,7 +62,6 @@ final class SharedCall {
 
   private void runNext() {
     CompletableFuture<Void> result = takeNext();
-
     AsyncErrors.whenDone(
         AsyncErrors.attempt(call),
         (_, failure) -> {

@@ -57,7 +57,6 @@ public final class ServiceIdentities implements AutoCloseable {
     if (server.isEmpty()) {
       authority = null;
       maintenance = null;
-
     } else {
       ConnectConfig connect = config.connect();
       Optional<CaClient> primary =

@@ -81,7 +81,6 @@ public final class Router implements AutoCloseable {
     this.randomSource = randomSource;
     this.rateLimiter = rateLimiter;
     this.remoteCalls = remoteCalls;
-
     waiting = Account.ofSlots(config.maxWaiting());
     waitingForRemote = Account.ofSlots(config.maxWaiting());
     nextRebalance = timers.after(rebalancePause(), this::shuffleServers);

@@ -39,7 +39,6 @@ final class ServerCall extends RetryingCall<Bytes> {
     super(router, routedCall);
     selector = router.selector(datacenter);
     rpc = router.rpc(datacenter);
-
     remote = router.isRemote(datacenter);
   }
 

@@ -63,7 +63,6 @@ public final class AutoEncryptHandler {
     if (!tls.autoEncrypt().allowTls()) {
       throw refused("auto_encrypt.allow_tls is not set on this server");
     }
-
     Envelope envelope = CallWorkers.envelope(request.token());
     return audit.run(
         new CallAudit.Call(

@@ -51,7 +51,6 @@ class RemoteTokensTest {
   }
 
   private RemoteTokens tokens(String downPolicy) {
-
     return new RemoteTokens(
         _ -> {
           asked++;

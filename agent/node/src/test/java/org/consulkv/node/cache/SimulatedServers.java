@@ -302,7 +302,6 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
 
   /// Creates the views of a client agent that has just started.
   Views newAgent(long seed, long limitBytes, CachePolicy policy, Metrics.Counter resets) {
-
     Timers timers = agentTimers();
     Executor workers = task -> timers.after(Duration.ZERO, task);
     RandomSource random = threads == null ? new SeededRandomSource(seed) : new SystemRandomSource();
@@ -380,7 +379,6 @@ final class SimulatedServers implements RpcClient, ServerDirectory {
   @Override
   public CompletableFuture<Bytes> call(
       InetSocketAddress to, String method, Bytes request, Duration timeout) {
-
     var call = new CompletableFuture<Bytes>();
     Timers.Scheduled expiry =
         agentTimers()

@@ -195,7 +195,6 @@ final class KvMethods {
 
   private static CompletableFuture<JsonNode> changeSession(Call call) {
     ObjectNode session = call.fields("Session");
-
     return switch (call.text("Op")) {
       case "create" -> {
         NewSession wanted =

@@ -35,7 +35,6 @@ final class OperatorMethods {
   private OperatorMethods() {}
 
   static void addTo(Methods methods) {
-
     methods
         .query(
             "Status.Leader", call -> call.run(new RaftOperations.Leader(), JsonTypes.TEXT::write))
@@ -123,7 +122,6 @@ final class OperatorMethods {
   /// Agents of Consul 1.16 show how far each server lags. Only the leader knows that, and a stale
   /// read must work without one.
   private static CompletableFuture<JsonNode> raftConfiguration(Call call) {
-
     CompletableFuture<JsonNode> configuration =
         call.answer(call.run(new RaftOperations.Configuration()), RaftConfiguration.JSON::write)
             .thenApply(Answer::tree);

@@ -132,7 +132,6 @@ final class SnapshotMethod implements Snapshots {
 
     private void run(Admitted admitted) {
       Gateway gateway = methods.server.gateway();
-
       CompletableFuture<Outcome> result;
       if (request.restores()) {
         var restore =

@@ -22,7 +22,6 @@ final class RecursionHandler {
   }
 
   void answer(DnsConfig dns, DnsQuery query, Name name, byte[] message, Responder responder) {
-
     ResponseBuilder responses = new ResponseBuilder(dns, false);
     if (dns.recursors().isEmpty()) {
       DnsResponse refusal =

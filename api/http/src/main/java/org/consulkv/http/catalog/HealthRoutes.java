@@ -97,7 +97,6 @@ public final class HealthRoutes {
   /// @param streaming whether to return the headers of Consul's streaming backend where Consul uses
   ///   it
   public HealthRoutes(ReadHandler reading, boolean streaming) {
-
     this.reading = reading;
     this.streaming = streaming;
   }

@@ -22,7 +22,6 @@ public final class RegisterRoutes {
   private final String datacenter;
 
   public RegisterRoutes(String datacenter) {
-
     this.datacenter = datacenter;
   }
 

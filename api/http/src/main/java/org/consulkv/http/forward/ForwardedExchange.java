@@ -130,7 +130,6 @@ final class ForwardedExchange extends ReceivedExchange {
   }
 
   private ForwardedResponse tooLong(Response reply) {
-
     String message =
         "the request was executed with status "
             + reply.status()

@@ -13,11 +13,9 @@ record ChangeEvents(ChangeSet set, EventFormat format) implements Json.Content {
   @Override
   public void write(JsonGenerator json) throws IOException {
     if (set.changes().isEmpty()) {
-
       format.writeReset(json, set.end(), set.entries(), KvJson::fields, _ -> {});
       return;
     }
-
     for (KvChange change : set.changes().get()) {
       format.write(
           json,

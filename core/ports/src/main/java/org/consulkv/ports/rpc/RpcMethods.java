@@ -81,7 +81,6 @@ public final class RpcMethods {
     this.decorator = decorator;
     audit = new CallAudit();
     otherProtocol = new AtomicReference<>();
-
     gate = RequestGate.opened();
     gated = false;
     admission = Admission.SERVERS;
@@ -94,7 +93,6 @@ public final class RpcMethods {
     decorator = all.decorator;
     audit = all.audit;
     otherProtocol = all.otherProtocol;
-
     this.gate = gate;
     this.gated = gated;
     this.admission = admission;

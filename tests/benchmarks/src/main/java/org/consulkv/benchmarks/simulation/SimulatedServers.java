@@ -88,7 +88,6 @@ final class SimulatedServers implements RpcClient {
   }
 
   void loseLeader() {
-
     log.lead(false);
   }
 

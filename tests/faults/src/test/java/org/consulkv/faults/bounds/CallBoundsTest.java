@@ -137,7 +137,6 @@ class CallBoundsTest {
           withDigest(operation(method), i -> Message.of(1, Message.of(1, uuid(i)), 2, HASH));
       case "config.changes" ->
           withDigest(operation(method), i -> Message.of(2, Integer.toString(i, 36), 3, HASH));
-
       case "auto-encrypt.sign" ->
           Example.of(
               "node \"n\" {policy=\"write\"}",

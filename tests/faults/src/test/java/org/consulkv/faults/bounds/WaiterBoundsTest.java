@@ -296,7 +296,6 @@ class WaiterBoundsTest {
                 "/v1/kv/%s?recurse&index=%d&token=%s".formatted(prefix(i), index, token);
             return Message.of(1, "GET", 2, target, 6, Message.of(3, Message.of()));
           });
-
       default -> {
         IntFunction<Optional<OperationExample>> example =
             i ->

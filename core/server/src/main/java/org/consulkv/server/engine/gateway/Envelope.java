@@ -127,7 +127,6 @@ public final class Envelope {
   ///   exist
   public Envelope ignoringToken(boolean ignores) {
     known = ignores ? Caller.unauthenticated(audit).from(address) : null;
-
     return this;
   }
 

@@ -73,7 +73,6 @@ public final class Gateway {
       TokenSource tokens, Routing routing, @Nullable CallerMeter meter, @Nullable Engine engine) {
     this.meter = meter;
     this.tokens = tokens;
-
     this.routing = routing;
     this.engine = engine;
   }

@@ -16,7 +16,6 @@ public record CurrentView<E>(RowSubject<E> rows, boolean awaitsRows)
 
   @Override
   public Indexed<View<E>> evaluate(ReadContext context) {
-
     View<E> view = context.capability(ViewHistory.class).view(rows, context, View.MAX_ROWS);
     if (view.head().hidesRows()) {
       context.reportHidden();

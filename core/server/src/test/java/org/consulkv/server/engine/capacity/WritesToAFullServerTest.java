@@ -79,7 +79,6 @@ class WritesToAFullServerTest {
     source.put("restored", VALUE.repeat(10));
     var archive = new ByteArrayOutputStream();
     source.server.capability(SnapshotOperations.class).save().writeTo(archive);
-
     Supplier<CompletableFuture<Void>> run =
         () ->
             one.run(

@@ -43,7 +43,6 @@ final class ReplicatedServers implements RemoteReader {
 
   ReplicatedServers(boolean replicatesTokens, String downPolicy) {
     primary = start(new AclSettings(true, false, "dc1", ROOT));
-
     settings =
         new AclSettings(
             true,
