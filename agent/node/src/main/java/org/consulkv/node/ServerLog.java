@@ -185,7 +185,7 @@ record ServerLog(
   /// key.
   private static LogLimits logLimits(LimitConfig limits) {
     long longest = Math.max(limits.kvMaxValueSize(), limits.txnMaxReqLen()) + KEY_BYTES;
-    return longest <= LogLimits.DEFAULT.commandBytes()
+    return longest <= LogLimits.DEFAULT_COMMAND_BYTES
         ? LogLimits.DEFAULT
         : LogLimits.DEFAULT.withCommandBytes((int) longest);
   }

@@ -22,12 +22,19 @@ public record LogLimits(
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
 
+  /// Has room for a value four times as long as the default of `limits.kv_max_value_size`. As a
+  /// constant, a client agent can use it without loading this module.
+  public static final int DEFAULT_COMMAND_BYTES = 2 * MIB;
+
   /// Few entries in flight with many commands each share the cost of an entry among all commands.
-  /// The longest command has room for a value four times as long as the default of
-  /// `limits.kv_max_value_size`.
   public static final LogLimits DEFAULT =
       new LogLimits(
-          2 * MIB, 512, 512 * KIB, 2, 16_384, Math.max(8 * MIB, HeapShare.LOG_QUEUE.bytes()));
+          DEFAULT_COMMAND_BYTES,
+          512,
+          512 * KIB,
+          2,
+          16_384,
+          Math.max(8 * MIB, HeapShare.LOG_QUEUE.bytes()));
 
   public LogLimits {
     requirePositive("commandBytes", commandBytes);

@@ -64,7 +64,8 @@ public final class RemoteOperation<O extends Operation, R extends @Nullable Obje
     /// Any server tries it. If it fails with the kind `NO_LEADER`, it is sent to the leader.
     MAY_NEED_LEADER,
     /// It asks about its token, which the server therefore first gets as the leader or the primary
-    /// datacenter knows it. A server always sends it, because it asks only if it cannot tell.
+    /// datacenter knows it. A server always sends it, because it asks only if its state cannot
+    /// answer.
     RESOLVES_TOKEN
   }
 

@@ -67,7 +67,7 @@ public record NodeCatalog(
           RemoteOperation.read(CatalogCalls.IS_AGENT).internal().shortResult(),
           RemoteOperation.action(CatalogCalls.HELD).with(UNAUDITED, TRUSTS_SERVERS).shortResult(),
           RemoteOperation.action(CatalogCalls.CHANGE)
-              .accepting(LogLimits.DEFAULT.commandBytes(), AgentPermissions.WRITE_ANY)
+              .accepting(LogLimits.DEFAULT_COMMAND_BYTES, AgentPermissions.WRITE_ANY)
               .auditedAs(change ->
                   change.request() instanceof CatalogCommand.Register ? "register" : "deregister")
               .shortResult(),

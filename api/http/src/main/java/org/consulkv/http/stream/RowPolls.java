@@ -15,8 +15,8 @@ import org.consulkv.state.kv.Key;
 /// Answers the polls of streams that follow a view, on a server or on a client agent: now, or after
 /// the next change.
 public final class RowPolls {
-  /// Marks a poll that does not wait. It is a blocking query all the same, so that a client agent
-  /// answers it from the view from which it will continue.
+  /// Marks a poll that does not wait. It is still a blocking query, so that a client agent answers
+  /// it from the view from which it will continue.
   static final String AT_ONCE = "stream-at-once";
 
   private RowPolls() {}
