@@ -40,7 +40,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
             ? CompletableFuture.completedFuture(context)
                 .thenComposeAsync(action::run, Thread::startVirtualThread)
             : runNow(context, history);
-    var _ = outcome.whenComplete((value, failure) -> finish(value, failure, history, startNanos));
+    AsyncErrors.whenDone(outcome, (value, failure) -> finish(value, failure, history, startNanos));
   }
 
   private CompletableFuture<R> runNow(Context context, History history) {
