@@ -41,7 +41,13 @@
     <module>core/server</module>
     <module>agent/checks</module>
     <module>agent/config</module>
-    <module>agent/node</module>
+    <module>agent/telemetry</module>
+    <module>agent/environment</module>
+    <module>agent/membership</module>
+    <module>agent/routing</module>
+    <module>agent/registry</module>
+    <module>agent/cache</module>
+    <module>agent/runtime</module>
     <module>api/ui</module>
     <module>api/http</module>
     <module>api/dns</module>
@@ -88,6 +94,8 @@
     <!-- A JUnit tag expression. Unit tests have no tag; tests/run selects the other tiers (docs/internals/testing.md). -->
     <test.tags>none()</test.tags>
     <test.jvm.options/>
+    <!-- `package` in a module whose test fixtures other modules use. -->
+    <test.jar.phase>none</test.jar.phase>
   </properties>
 
   <dependencyManagement>
@@ -227,6 +235,22 @@
               </manifestEntries>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>test-jar</id>
+              <phase>${test.jar.phase}</phase>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <configuration>
+                <!-- Maven resolves the jar even if tests are skipped. -->
+                <skip>false</skip>
+                <includes>
+                  <include>**/*.class</include>
+                </includes>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <!-- Adds a descriptor to the jar of a public library, which is compiled and tested on the class path. -->
         <plugin>
@@ -415,6 +439,7 @@
                   </sourceDirectories>
                   <importPaths>
                     <importPath>${project.basedir}/../../core/state/src/main/proto</importPath>
+                    <importPath>${project.basedir}/../../agent/routing/src/main/proto</importPath>
                   </importPaths>
                   <javaEnabled>false</javaEnabled>
                   <fatalWarnings>true</fatalWarnings>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-node</artifactId>
+      <artifactId>consul-kv-runtime</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-node</artifactId>
+      <artifactId>consul-kv-runtime</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -26,7 +26,7 @@ import org.consulkv.config.ListenAddress;
 import org.consulkv.config.TlsConfig;
 import org.consulkv.config.WatchConfig;
 import org.consulkv.config.WatchConfig.Handler;
-import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.environment.AgentException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

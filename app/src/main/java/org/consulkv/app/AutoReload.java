@@ -17,7 +17,7 @@ import org.consulkv.config.ConfigException;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.SourceSettings;
 import org.consulkv.config.TlsConfig;
-import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.environment.AgentException;
 import org.consulkv.ports.Timers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

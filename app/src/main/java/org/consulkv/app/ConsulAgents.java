@@ -5,12 +5,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.ConsulRpcServer;
 import org.consulkv.consulrpc.method.ConsulMethods;
-import org.consulkv.node.Agent;
-import org.consulkv.node.takeover.ConsulCalls;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.takeover.ConsulCalls;
 
 /// Connects a server to the module for Consul's client agents. Every server answers the calls that
 /// others forward, but one without `consul_clients.enabled` loads the module only at the first.

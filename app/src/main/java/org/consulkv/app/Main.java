@@ -10,8 +10,8 @@ import org.consulkv.base.release.Release;
 import org.consulkv.cli.Cli;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.node.lifecycle.Signals;
-import org.consulkv.node.lifecycle.Version;
+import org.consulkv.environment.Version;
+import org.consulkv.environment.process.Signals;
 
 /// Entry point of the `consul` program. Classes of the agent are loaded only for commands that need
 /// them.

@@ -9,8 +9,8 @@ import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
 import org.consulkv.config.PortConfig;
-import org.consulkv.node.cluster.ClusterMembership;
-import org.consulkv.node.lifecycle.Version;
+import org.consulkv.environment.Version;
+import org.consulkv.membership.pool.ClusterMembership;
 
 /// The text that an agent prints before its log.
 final class StartupBanner {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.environment.AgentException;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

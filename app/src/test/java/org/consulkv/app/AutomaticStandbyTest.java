@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.consulkv.node.takeover.Mode;
-import org.consulkv.node.takeover.ModeController;
+import org.consulkv.runtime.takeover.Mode;
+import org.consulkv.runtime.takeover.ModeController;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;

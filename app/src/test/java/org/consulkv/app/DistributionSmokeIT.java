@@ -47,7 +47,8 @@ class DistributionSmokeIT {
           """
           org\\.apache\\.ratis\\. | org\\.bouncycastle\\. | com\\.nimbusds\\. | databind\\.ObjectMapper
           | org\\.consulkv\\.(
-              consensus\\. | consulrpc\\. | node\\.(ServerNode | bootstrap\\.) | cli\\.(kv | acl)\\.
+              consensus\\. | consulrpc\\. | runtime\\.(server | bootstrap)\\.
+              | cli\\.(kv | acl)\\.
               | server\\.(LeaderDuties | engine\\.log\\.Command | \\S*[a-z]Maintenance\\b)
               | state\\.(Database | store\\.(Store | Tables) | acl\\.AclCodec | \\S*Apply\\b))
           """,
@@ -180,7 +181,7 @@ class DistributionSmokeIT {
         serverCommand(),
         () -> withAgent(client, () -> run("sh", "-c", script, consul(), "" + port)));
 
-    assertThat(text(classes)).contains(" org.consulkv.node.sync.NodeCatalog ");
+    assertThat(text(classes)).contains(" org.consulkv.registry.sync.NodeCatalog ");
     assertThat(text(classes).lines().filter(NOT_FOR_CLIENT_AGENTS.asPredicate())).isEmpty();
   }
 

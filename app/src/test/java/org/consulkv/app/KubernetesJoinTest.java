@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.config.AutoJoinEntry;
-import org.consulkv.node.autojoin.AddressDiscovery;
+import org.consulkv.membership.autojoin.AddressDiscovery;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProgramTier;

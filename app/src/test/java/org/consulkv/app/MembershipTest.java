@@ -17,7 +17,7 @@ import org.consulkv.gossip.swim.Node;
 import org.consulkv.gossip.swim.ProtocolVersions;
 import org.consulkv.gossip.swim.SwimMessage;
 import org.consulkv.gossip.wire.PacketCodec;
-import org.consulkv.node.cluster.Member;
+import org.consulkv.membership.Member;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.ProcessTier;

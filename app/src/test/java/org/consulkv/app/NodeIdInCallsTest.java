@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.node.sync.CatalogCalls;
+import org.consulkv.registry.sync.CatalogCalls;
 import org.consulkv.server.discovery.catalog.AliasTarget;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.testkit.tier.ProcessTier;

@@ -1,9 +1,9 @@
 package org.consulkv.app;
 
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.node.router.CallOptions;
-import org.consulkv.node.router.OperationsCodec;
-import org.consulkv.node.router.OperationsCodec.OperationReply;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.OperationsCodec;
+import org.consulkv.routing.router.OperationsCodec.OperationReply;
 import org.consulkv.state.codec.CallMethod;
 
 /// Encodes and decodes the calls of remote operations, for tests that act as another agent.

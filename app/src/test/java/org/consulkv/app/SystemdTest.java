@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.consulkv.node.lifecycle.SystemdNotifier;
+import org.consulkv.environment.process.SystemdNotifier;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

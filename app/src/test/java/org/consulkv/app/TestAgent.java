@@ -27,14 +27,14 @@ import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.dns.DnsServer;
+import org.consulkv.environment.directory.AgentIdentity;
+import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
-import org.consulkv.node.RunningAgent;
-import org.consulkv.node.lifecycle.AgentDependencies;
-import org.consulkv.node.lifecycle.AgentIdentity;
-import org.consulkv.node.log.AgentLog;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
+import org.consulkv.runtime.RunningAgent;
+import org.consulkv.telemetry.log.AgentLog;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 

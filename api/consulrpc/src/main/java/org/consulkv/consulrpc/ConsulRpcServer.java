@@ -3,8 +3,8 @@ package org.consulkv.consulrpc;
 import org.consulkv.consulrpc.method.ConsulMethods;
 import org.consulkv.consulrpc.subscribe.Subscriptions;
 import org.consulkv.consulrpc.transport.ConsulProtocol;
-import org.consulkv.node.Agent;
-import org.consulkv.node.takeover.ModeController;
+import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.takeover.ModeController;
 
 /// Assembles the front end for Consul's client agents.
 public final class ConsulRpcServer {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.dns.listener.QuestionRecorder;
-import org.consulkv.node.metrics.CounterMetric;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.Metrics.Counter;
-import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.Metrics.Counter;
+import org.consulkv.telemetry.metrics.Metrics.Sample;
+import org.consulkv.telemetry.metrics.SampleMetric;
 
 /// Records answered questions under Consul's names.
 ///

@@ -16,9 +16,9 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.listener.DnsListener;
 import org.consulkv.limits.turns.WorkerThreads;
-import org.consulkv.node.Agent;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.runtime.Agent;
 import org.consulkv.server.Server;
 
 /// The DNS interface of an agent, on the addresses in its configuration.

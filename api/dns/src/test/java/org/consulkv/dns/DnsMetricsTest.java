@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.consulkv.config.DnsConfig;
 import org.consulkv.config.TelemetryConfig;
-import org.consulkv.node.metrics.AgentMetrics;
+import org.consulkv.telemetry.metrics.AgentMetrics;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -23,7 +23,7 @@ import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.ui.UiFiles;
-import org.consulkv.node.acl.Authenticator;
+import org.consulkv.routing.acl.Authenticator;
 
 /// Finds the handler of a request: a route of the API, the web interface, or a redirect.
 ///

@@ -19,9 +19,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.TlsConfig;
-import org.consulkv.node.lifecycle.AgentException;
-import org.consulkv.node.tls.AgentTrustManager;
-import org.consulkv.node.tls.TlsFiles;
+import org.consulkv.environment.AgentException;
+import org.consulkv.routing.tls.AgentTrustManager;
+import org.consulkv.routing.tls.TlsFiles;
 
 /// The TLS configuration of the HTTPS listener.
 final class Certificates {

@@ -11,8 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
+import org.consulkv.cache.view.ViewReads;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ListenAddress;
+import org.consulkv.environment.StartRollback;
 import org.consulkv.http.acl.AclRoutes;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.agent.AgentRoutes;
@@ -68,23 +70,21 @@ import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.turns.WorkerThreads;
-import org.consulkv.node.Agent;
-import org.consulkv.node.acl.Authenticator;
-import org.consulkv.node.cache.ViewReads;
-import org.consulkv.node.lifecycle.StartRollback;
-import org.consulkv.node.metrics.CounterMetric;
-import org.consulkv.node.metrics.GaugeMetric;
-import org.consulkv.node.metrics.SampleMetric;
-import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.acl.Authenticator;
+import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.runtime.Agent;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.gateway.Gateway;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.consulkv.telemetry.metrics.GaugeMetric;
+import org.consulkv.telemetry.metrics.SampleMetric;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,7 +175,7 @@ public final class HttpServer implements AutoCloseable {
   /// Reads the certificates of HTTPS again.
   ///
   /// @return applies the certificates and the limit of connections per client to new connections
-  /// @throws org.consulkv.node.lifecycle.AgentException if the certificates cannot be used
+  /// @throws org.consulkv.environment.AgentException if the certificates cannot be used
   public Runnable prepare(AgentConfig config) {
     Optional<SslContext> certificates =
         config.addresses().https().isEmpty()

@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.Optional;
 import org.consulkv.config.AclConfig;
 import org.consulkv.config.AclTokensConfig;
+import org.consulkv.environment.AgentException;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
-import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.node.acl.AgentTokens.Kind;
-import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.routing.acl.AgentTokens;
+import org.consulkv.routing.acl.AgentTokens.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -28,7 +28,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.node.router.Router.Leadership;
+import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;

@@ -7,9 +7,9 @@ import java.util.Objects;
 import org.consulkv.config.TelemetryConfig;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
-import org.consulkv.node.metrics.AgentMetrics;
-import org.consulkv.node.metrics.MetricsDump;
-import org.consulkv.node.metrics.SampleMetric;
+import org.consulkv.telemetry.metrics.AgentMetrics;
+import org.consulkv.telemetry.metrics.MetricsDump;
+import org.consulkv.telemetry.metrics.SampleMetric;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Guard.Kind;
 import org.consulkv.http.route.Route;
-import org.consulkv.node.local.LocalState;
+import org.consulkv.registry.local.LocalState;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;

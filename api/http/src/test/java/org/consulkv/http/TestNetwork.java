@@ -19,12 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.node.cluster.ServerDirectory;
-import org.consulkv.node.cluster.ServerInfo;
-import org.consulkv.node.router.Router;
-import org.consulkv.node.router.Router.Leadership;
-import org.consulkv.node.router.Router.RouterConfig;
-import org.consulkv.node.router.RpcRateLimiter;
+import org.consulkv.membership.ServerDirectory;
+import org.consulkv.membership.ServerInfo;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.Timers;
@@ -33,6 +29,10 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
+import org.consulkv.routing.router.Router;
+import org.consulkv.routing.router.Router.Leadership;
+import org.consulkv.routing.router.Router.RouterConfig;
+import org.consulkv.routing.router.RpcRateLimiter;
 
 /// Connects agents in memory, without sockets.
 final class TestNetwork implements ServerDirectory, RpcClient {

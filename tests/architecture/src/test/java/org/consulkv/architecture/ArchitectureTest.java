@@ -125,7 +125,7 @@ class ArchitectureTest {
     onlyIn(
         "org.consulkv.gossip..",
         "org.consulkv.gossip..",
-        "org.consulkv.node.cluster..",
+        "org.consulkv.membership.pool..",
         "org.consulkv.benchmarks..");
   }
 
@@ -150,7 +150,8 @@ class ArchitectureTest {
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {
     onlyUsedBy(
-        "org\\.snakeyaml\\..*", "cli\\.directory\\.Yaml(Parser|Tabs)|node\\.autojoin\\.Kubeconfig");
+        "org\\.snakeyaml\\..*",
+        "cli\\.directory\\.Yaml(Parser|Tabs)|membership\\.autojoin\\.Kubeconfig");
   }
 
   @Test
@@ -220,7 +221,7 @@ class ArchitectureTest {
   void onlySignalsDatagramsAndInodesNeedNativeCalls() {
     onlyUsedBy(
         "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
-        "checks\\.ProcessGroup|node\\.(lifecycle\\.IgnoredSignals|unix\\.CLibrary)");
+        "checks\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.CLibrary");
   }
 
   @Test

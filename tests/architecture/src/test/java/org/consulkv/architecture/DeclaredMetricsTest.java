@@ -20,7 +20,7 @@ class DeclaredMetricsTest {
   @ParameterizedTest
   @ValueSource(strings = {"CounterMetric", "GaugeMetric", "SampleMetric"})
   void everyDeclaredMetricIsRecorded(String type) {
-    assertThat(unrecorded(ArchitectureTest.CLASSES.get("org.consulkv.node.metrics." + type)))
+    assertThat(unrecorded(ArchitectureTest.CLASSES.get("org.consulkv.telemetry.metrics." + type)))
         .isEmpty();
   }
 

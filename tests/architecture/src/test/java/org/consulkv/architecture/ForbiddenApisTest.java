@@ -66,67 +66,46 @@ class ForbiddenApisTest {
 
   @Test
   void programsAreStartedWithTheLocaleOfTheUser() throws Exception {
-    List<Path> modules =
-        Stream.of("server", "checks", "node", "http", "cli").map(Repository::module).toList();
+    List<Path> modules = agentAnd("server", "http", "cli");
     assertThat(violations(modules, "processes.txt")).isEmpty();
   }
 
   @Test
   void agentsStartPoolsAndProgramsInOnePlaceOnly() throws Exception {
     List<Path> modules =
-        Stream.of(
-                "limits",
-                "rpc",
-                "consensus",
-                "gossip",
-                "server",
-                "checks",
-                "node",
-                "http",
-                "dns",
-                "consulrpc",
-                "app")
-            .map(Repository::module)
-            .toList();
+        agentAnd(
+            "limits", "rpc", "consensus", "gossip", "server", "http", "dns", "consulrpc", "app");
     assertThat(violations(modules, "threads.txt")).isEmpty();
   }
 
   @Test
   void certificatesAreVerifiedInOnePlaceOnly() throws Exception {
-    List<Path> modules =
-        Stream.of("rpc", "server", "checks", "node", "http", "cli", "app")
-            .map(Repository::module)
-            .toList();
+    List<Path> modules = agentAnd("rpc", "server", "http", "cli", "app");
     assertThat(violations(modules, "tls.txt")).isEmpty();
   }
 
   /// Lookups and ACL rules must agree on which spellings are one name.
   @Test
   void modulesThatHandleNamesDoNotUseTheCaseTablesOfTheJdk() throws Exception {
-    List<Path> modules =
-        Stream.of("state", "server", "gossip", "checks", "config", "node", "http", "dns")
-            .map(Repository::module)
-            .toList();
+    List<Path> modules = agentAnd("state", "server", "gossip", "http", "dns");
     assertThat(violations(modules, "case.txt")).isEmpty();
   }
 
   @Test
   void modulesThatEveryServerLoadsCalculateDurationsWithoutBigDecimal() throws Exception {
     List<Path> modules =
-        Stream.of(
-                "ports",
-                "limits",
-                "rpc",
-                "consensus",
-                "server",
-                "gossip",
-                "config",
-                "node",
-                "http",
-                "dns")
-            .map(Repository::module)
-            .toList();
+        agentAnd("ports", "limits", "rpc", "consensus", "server", "gossip", "http", "dns");
     assertThat(violations(modules, "durations.txt")).isEmpty();
+  }
+
+  /// The modules in `agent/` and `extensions/`, and the named ones.
+  private static List<Path> agentAnd(String... names) {
+    return Stream.concat(
+            Repository.modules().stream()
+                .filter(it ->
+                    it.getParent().endsWith("agent") || it.getParent().endsWith("extensions")),
+            Stream.of(names).map(Repository::module))
+        .toList();
   }
 
   private static List<String> violations(List<Path> modules, String list, String... bundled)

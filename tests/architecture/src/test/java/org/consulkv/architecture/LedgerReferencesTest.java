@@ -23,7 +23,7 @@ class LedgerReferencesTest {
   private static final Pattern SCENARIO = Pattern.compile("`([a-z]+/[a-z_]+)`");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)`");
   private static final Pattern TESTS_OF_MODULE =
-      Pattern.compile("([a-z]+): ((?:`\\w+Test`(?:, )?)+)");
+      Pattern.compile("([a-z-]+): ((?:`\\w+Test`(?:, )?)+)");
 
   @Test
   void namesOnlyConfigurationKeysThatAreActive() throws IOException {

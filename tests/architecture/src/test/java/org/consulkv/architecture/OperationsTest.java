@@ -42,33 +42,40 @@ class OperationsTest {
 
   private static final Map<String, String> MAY_USE_RULES =
       Map.of(
-          "node.acl.Authenticator", "resolves the agent's recovery token",
-          "node.acl.RemoteTokens", "caches the permissions of tokens on client agents");
+          "routing.acl.Authenticator", "resolves the agent's recovery token",
+          "routing.acl.RemoteTokens", "caches the permissions of tokens on client agents");
 
   private static final Map<String, String> MAY_USE_STATE =
       Map.ofEntries(
           entry("dns.answer.RemoteLookup", "is an operation that needs the library for DNS"),
-          entry("node.CatchUpGate", "refuses the calls of agents until the server has caught up"),
-          entry("node.ServerNode", "assembles a server from its store and its log"),
           entry(
-              "node.connect.ServiceIdentities",
+              "runtime.server.CatchUpGate",
+              "refuses the calls of agents until the server has caught up"),
+          entry("runtime.server.ServerNode", "assembles a server from its store and its log"),
+          entry(
+              "runtime.connect.ServiceIdentities",
               "assembles the certificate authority, and reports its expiry"),
           entry(
-              "node.acl.AclReplication", "connects a secondary datacenter's server to the primary"),
-          entry("node.router.OperationHandler", "checks the fences of writes"),
-          entry("node.StateGauges", "counts the rows of the state for metrics"),
+              "routing.acl.AclReplication",
+              "connects a secondary datacenter's server to the primary"),
+          entry("routing.router.OperationHandler", "checks the fences of writes"),
+          entry("telemetry.server.StateGauges", "counts the rows of the state for metrics"),
           entry(
-              "node.takeover.ConsulAgentMonitor",
+              "runtime.takeover.ConsulAgentMonitor",
               "reports the unsupported proxies of Consul's agents"),
-          entry("node.ServerHealthGauges", "reports the state of components as metrics"),
+          entry("runtime.server.ServerHealthGauges", "reports the state of components as metrics"),
           entry(
-              "node.diagnostics.DiagnosticsCollector",
+              "runtime.diagnostics.DiagnosticsCollector",
               "reports the state of components to consul doctor"),
-          entry("node.LeaderContactMetrics", "reports autopilot's view as metrics"),
-          entry("node.GracefulShutdown", "hands over the leadership and ends blocking queries"),
-          entry("node.RaftPeerRemoval", "removes this server from the Raft group when it leaves"),
+          entry("telemetry.server.LeaderContactMetrics", "reports autopilot's view as metrics"),
           entry(
-              "node.cache.ViewReads",
+              "runtime.server.GracefulShutdown",
+              "hands over the leadership and ends blocking queries"),
+          entry(
+              "runtime.server.RaftPeerRemoval",
+              "removes this server from the Raft group when it leaves"),
+          entry(
+              "cache.view.ViewReads",
               "runs blocking queries on a client agent, which has no state"));
 
   private static final Map<String, String> MAY_BYPASS_TOKENS =
@@ -77,13 +84,13 @@ class OperationsTest {
           "waits for its own registration",
           "embedded.EmbeddedCluster",
           "controls its servers for the program that embeds them",
-          "node.router.OperationHandler",
+          "routing.router.OperationHandler",
           "runs the operations of a server's own agent",
-          "node.ServerNode",
+          "runtime.server.ServerNode",
           "creates the configuration entries of its own configuration",
-          "node.acl.Authenticator",
+          "routing.acl.Authenticator",
           "authenticates the agent's recovery token",
-          "node.secure.InitialTokens",
+          "runtime.secure.InitialTokens",
           "creates the first tokens of a cluster");
 
   /// The packages that enforce permissions for what an agent does without a server.
@@ -99,15 +106,15 @@ class OperationsTest {
           "denies the authorization of a connection before it checks the body",
           "http.event",
           "lists the events that this agent has received",
-          "node.keyring",
+          "routing.keyring",
           "changes the gossip keys",
-          "node.takeover",
+          "runtime.takeover",
           "reports and retires a server that replaces those of Consul",
-          "node.diagnostics",
+          "runtime.diagnostics",
           "examines a server, and the tokens of the agent",
-          "node.local",
+          "registry.local",
           "resolves aliases of local checks",
-          "node.tls",
+          "routing.tls",
           "refuses a request for a certificate before it checks its names");
 
   private static final Map<String, String> MAY_HOLD_OBJECTS =
@@ -128,8 +135,9 @@ class OperationsTest {
 
   private static final Map<String, String> MAY_PROPOSE =
       Map.of(
-          "node.InstrumentedLog", "measures the proposals of the server",
-          "node.bootstrap.BootstrapLog", "refuses the proposals of the server until it has a log");
+          "telemetry.server.InstrumentedLog", "measures the proposals of the server",
+          "runtime.bootstrap.BootstrapLog",
+              "refuses the proposals of the server until it has a log");
 
   @Test
   void onlyLocalEndpointsCheckPermissionsOutsideOperations() {

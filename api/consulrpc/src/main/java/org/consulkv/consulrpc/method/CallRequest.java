@@ -16,7 +16,7 @@ import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.Shapes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.log.Consistency;

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 import org.consulkv.consulrpc.wire.JsonBody;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireDecoder;
-import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.node.metrics.ServiceCounters;
+import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogReads;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
@@ -44,6 +43,7 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.telemetry.metrics.ServiceCounters;
 
 /// The catalog, health and coordinates.
 final class CatalogMethods {

@@ -13,19 +13,19 @@ import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.consulrpc.transport.Snapshots;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.node.Agent;
-import org.consulkv.node.cluster.AgentReleases;
-import org.consulkv.node.router.LengthPrefixed;
-import org.consulkv.node.takeover.ConsulCalls;
-import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
-import org.consulkv.node.takeover.ConsulCalls.ConsulReply;
-import org.consulkv.node.takeover.ModeController;
-import org.consulkv.node.takeover.Takeover;
+import org.consulkv.membership.pool.AgentReleases;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.takeover.ConsulCalls;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulReply;
+import org.consulkv.runtime.takeover.ModeController;
+import org.consulkv.runtime.takeover.Takeover;
 
 /// All methods that a connection in Consul's protocol can reach, also through another server.
 ///

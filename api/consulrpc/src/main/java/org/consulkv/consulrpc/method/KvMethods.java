@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.wire.WireDecoder;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -37,6 +35,8 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.session.Session;
 import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.SampleMetric;
 
 /// Keys, transactions and sessions.
 final class KvMethods {

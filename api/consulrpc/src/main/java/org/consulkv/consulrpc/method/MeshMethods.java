@@ -14,7 +14,7 @@ import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.wire.Shape;
 import org.consulkv.consulrpc.wire.WireEncoder;
-import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.server.discovery.catalog.CatalogSelectors;
 import org.consulkv.server.discovery.overview.DumpReads;
 import org.consulkv.server.discovery.overview.NodeSummary;

@@ -12,11 +12,6 @@ import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.consulrpc.method.Method.Translation;
 import org.consulkv.limits.turns.Turns;
-import org.consulkv.node.Agent;
-import org.consulkv.node.metrics.CounterMetric;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.router.ReadYourWrites;
-import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
@@ -24,6 +19,9 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.WaitTimes;
 import org.consulkv.server.engine.error.Overload;
@@ -31,6 +29,8 @@ import org.consulkv.server.engine.log.Freshness;
 import org.consulkv.server.engine.log.ReplicaStatus;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.format.json.JsonType.Writer;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.consulkv.telemetry.metrics.Metrics;
 
 /// The table of methods, and the parts of a server that their calls share.
 ///

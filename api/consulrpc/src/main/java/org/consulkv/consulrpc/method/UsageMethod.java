@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.consulrpc.wire.WireDecoder;
 import org.consulkv.consulrpc.wire.WireEncoder;
-import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.node.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.membership.coordinate.DatacenterCoordinates;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.format.json.JsonType.Writer;
 

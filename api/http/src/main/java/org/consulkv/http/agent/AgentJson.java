@@ -4,12 +4,12 @@ import static org.consulkv.server.format.json.JsonTypes.ANY;
 import static org.consulkv.server.format.json.JsonTypes.TEXT_MAP;
 
 import java.util.List;
-import org.consulkv.node.AgentSelf;
-import org.consulkv.node.cluster.Member;
-import org.consulkv.node.cluster.MemberTags;
-import org.consulkv.node.metrics.MetricsDump;
+import org.consulkv.membership.Member;
+import org.consulkv.membership.pool.MemberTags;
+import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonTypes;
+import org.consulkv.telemetry.metrics.MetricsDump;
 
 /// The JSON of `/v1/agent/self`, `/members` and `/metrics`.
 public final class AgentJson {

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Splitter;
+import org.consulkv.environment.AgentException;
 import org.consulkv.http.acl.DisabledAclRoutes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
@@ -19,13 +20,11 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.Agent;
-import org.consulkv.node.AgentSelf;
-import org.consulkv.node.acl.AgentTokens;
-import org.consulkv.node.acl.Authenticator;
-import org.consulkv.node.cluster.Member;
-import org.consulkv.node.lifecycle.AgentException;
-import org.consulkv.node.metrics.PrometheusProcess;
+import org.consulkv.membership.Member;
+import org.consulkv.routing.acl.AgentTokens;
+import org.consulkv.routing.acl.Authenticator;
+import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.server.cluster.operator.Readiness;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
@@ -37,6 +36,7 @@ import org.consulkv.server.format.filter.Selectors;
 import org.consulkv.server.format.json.Json;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
+import org.consulkv.telemetry.metrics.PrometheusProcess;
 
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
 /// `host`, `version`, `ready`, `reload`, `leave` and `token`; and the members for the web

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.node.Agent;
+import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 

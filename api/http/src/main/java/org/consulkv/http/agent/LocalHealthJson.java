@@ -7,7 +7,7 @@ import static org.consulkv.server.format.json.JsonTypes.TEXT;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
-import org.consulkv.node.local.LocalHealth;
+import org.consulkv.registry.local.LocalHealth;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.catalog.Check;

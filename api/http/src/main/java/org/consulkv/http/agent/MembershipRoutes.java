@@ -2,12 +2,12 @@ package org.consulkv.http.agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.consulkv.environment.AgentException;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.Agent;
-import org.consulkv.node.lifecycle.AgentException;
+import org.consulkv.runtime.Agent;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 

@@ -8,8 +8,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.MetricsHistory;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.MetricsHistory;
 
 /// `GET /v1/agent/metrics/history`: selected metrics of the last hour. Consul has no such endpoint.
 public final class MetricsHistoryRoute {

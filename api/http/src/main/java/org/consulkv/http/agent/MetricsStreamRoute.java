@@ -6,9 +6,9 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.MetricsDump;
 import org.consulkv.server.format.json.Json;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.MetricsDump;
 import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/agent/metrics/stream`: sends the metrics of each interval as one line of JSON,

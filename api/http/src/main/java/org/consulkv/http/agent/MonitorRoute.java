@@ -9,7 +9,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.log.LogStream;
+import org.consulkv.telemetry.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.
 public final class MonitorRoute {

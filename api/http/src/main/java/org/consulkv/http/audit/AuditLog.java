@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.config.AuditConfig;
-import org.consulkv.node.log.LogFile;
-import org.consulkv.node.metrics.CounterMetric;
-import org.consulkv.node.metrics.Metrics;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
+import org.consulkv.telemetry.log.LogFile;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.consulkv.telemetry.metrics.Metrics;
 
 /// The audit log of one agent: distributes events to the configured sinks.
 ///

@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.config.AuditConfig;
-import org.consulkv.node.log.LogFile;
-import org.consulkv.node.metrics.Metrics;
+import org.consulkv.telemetry.log.LogFile;
+import org.consulkv.telemetry.metrics.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,11 +6,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.consulkv.node.acl.Authenticator;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 

@@ -21,9 +21,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.coordinate.DatacenterCoordinates;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.ServiceCounters;
+import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.CatalogRead;
 import org.consulkv.server.discovery.catalog.CatalogReads;
@@ -37,6 +35,8 @@ import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.configentry.GatewayService;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.ServiceCounters;
 
 /// The reads of `/v1/catalog`. [RegisterRoutes] has the writes.
 public final class CatalogRoutes {

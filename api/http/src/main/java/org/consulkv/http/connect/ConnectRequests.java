@@ -6,7 +6,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.connect.ServiceIdentities;
+import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.mesh.intention.IntentionBody;
 

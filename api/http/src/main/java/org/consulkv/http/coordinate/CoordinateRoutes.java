@@ -11,7 +11,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.coordinate.CoordinateJson;
 import org.consulkv.server.discovery.coordinate.CoordinateOperations;
 import org.consulkv.server.format.json.JsonMapping;

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.route.ApiRequest;
-import org.consulkv.node.event.UserEvents;
+import org.consulkv.membership.event.UserEvents;
 import org.consulkv.server.engine.gateway.TokenWatch;
 import org.jspecify.annotations.Nullable;
 

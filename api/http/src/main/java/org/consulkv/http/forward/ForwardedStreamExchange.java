@@ -12,9 +12,9 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.node.router.LengthPrefixed;
-import org.consulkv.node.router.ReadYourWrites;
 import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.routing.router.ReadYourWrites;
 
 /// A request that another agent forwarded as a stream, because its body or response may be long.
 ///

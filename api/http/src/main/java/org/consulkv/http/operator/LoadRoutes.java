@@ -14,7 +14,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.load.ClusterLoad;
+import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.server.cluster.operator.LoadOperations;
 import org.consulkv.server.engine.load.CallerRates;
 import org.consulkv.server.engine.operation.Placement;

@@ -21,7 +21,7 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.coordinate.DatacenterCoordinates;
+import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;

@@ -24,7 +24,6 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.discovery.catalog.InstanceJson;
 import org.consulkv.server.discovery.catalog.WanAddresses;
 import org.consulkv.server.discovery.query.ExecuteOptions;
@@ -39,6 +38,7 @@ import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.query.PreparedQuery;
+import org.consulkv.telemetry.metrics.SampleMetric;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/query`: prepared queries.

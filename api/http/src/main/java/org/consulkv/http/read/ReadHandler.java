@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.consulkv.cache.view.ViewReads;
 import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
@@ -13,8 +14,6 @@ import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.node.cache.ViewReads;
-import org.consulkv.node.metrics.Metrics.Counter;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.blocking.WaitTimes;
@@ -30,6 +29,7 @@ import org.consulkv.server.engine.operation.ResultEncoder;
 import org.consulkv.server.engine.view.ResultSubject;
 import org.consulkv.server.engine.view.ViewRead;
 import org.consulkv.state.Indexed;
+import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the options of reads for the gateway, and their results into responses.

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
-import org.consulkv.node.acl.Authenticator;
+import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.UnknownTokenException;

@@ -1,8 +1,8 @@
 package org.consulkv.http.route;
 
-import org.consulkv.node.metrics.CounterMetric;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.Metrics.Counter;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the requests to one endpoint of the catalog by their outcome.

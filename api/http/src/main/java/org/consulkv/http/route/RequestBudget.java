@@ -3,7 +3,7 @@ package org.consulkv.http.route;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.node.acl.Authenticator;
+import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Placement;

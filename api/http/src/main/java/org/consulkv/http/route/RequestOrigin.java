@@ -2,8 +2,8 @@ package org.consulkv.http.route;
 
 import java.util.Optional;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.node.tls.NodeClaims;
 import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.tls.NodeClaims;
 
 /// The agent and client that a forwarded request came from.
 ///

@@ -8,10 +8,10 @@ import java.util.Set;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.schema.Schema;
-import org.consulkv.node.metrics.Metrics;
-import org.consulkv.node.metrics.Metrics.Sample;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.Metrics.Sample;
+import org.consulkv.telemetry.metrics.SampleMetric;
 import org.jspecify.annotations.Nullable;
 
 /// One path of the API: its methods, which agent may answer each, and the permission that it needs.

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.consulkv.node.metrics.Metrics;
+import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 
 /// All routes of the API. A path that ends with a slash matches everything below it; the longest

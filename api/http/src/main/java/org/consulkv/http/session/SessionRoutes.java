@@ -8,11 +8,11 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
-import org.consulkv.node.metrics.SampleMetric;
 import org.consulkv.server.format.json.JsonTypes;
 import org.consulkv.server.keyvalue.session.SessionJson;
 import org.consulkv.server.keyvalue.session.SessionOperations;
 import org.consulkv.state.session.Session;
+import org.consulkv.telemetry.metrics.SampleMetric;
 
 /// `/v1/session`.
 public final class SessionRoutes {

@@ -13,7 +13,6 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.node.metrics.Metrics.Sample;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
@@ -23,6 +22,7 @@ import org.consulkv.server.keyvalue.txn.TxnOperations;
 import org.consulkv.server.keyvalue.txn.TxnResult;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.txn.TxnCommand;
+import org.consulkv.telemetry.metrics.Metrics.Sample;
 
 /// `/v1/txn`. A read-only transaction is handled as a read, with the parameters and headers of
 /// reads.

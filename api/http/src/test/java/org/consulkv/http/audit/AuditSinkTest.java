@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.consulkv.base.file.FileModes;
 import org.consulkv.config.AuditConfig;
-import org.consulkv.node.log.LogFile;
+import org.consulkv.telemetry.log.LogFile;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -22,7 +22,7 @@ import org.consulkv.gossip.net.PoolListener;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.PoolEvent;
-import org.consulkv.node.cluster.AgentNetwork;
+import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.rpc.RpcClient;

@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.gossip.swim.Address;
-import org.consulkv.node.router.Router;
-import org.consulkv.node.router.Router.Leadership;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.routing.router.Router;
+import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.peer.ClusterMembers;
@@ -64,7 +64,7 @@ final class SimulatedServers implements RpcClient {
   private record Call(CompletableFuture<Bytes> result, CompletableFuture<Bytes> answer) {}
 
   /// @param self the server whose view of the pool `members` is
-  SimulatedServers(Network network, Machine self, ClusterMembers members, ServerCpu cpu) {
+  public SimulatedServers(Network network, Machine self, ClusterMembers members, ServerCpu cpu) {
     this.network = network;
     this.cpu = cpu;
     calls = new Traffic(network.time);

@@ -1,0 +1,621 @@
+package org.consulkv.cache.view;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.consulkv.base.time.Durations;
+import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.limits.rate.TokenBucket;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.Reply;
+import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.engine.view.Provenance;
+import org.consulkv.server.engine.view.Subject;
+import org.consulkv.server.engine.view.View;
+import org.consulkv.state.HeapSize;
+import org.consulkv.state.radix.ChangeSignal;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps one view up to date. While the view is _followed_, a loop of blocking calls (polls) waits
+/// for changes. Readers that need a more recent answer make calls of their own, which they share.
+/// So several calls can be in flight, to different servers, and be answered in any order.
+///
+/// States:
+///
+/// - Empty: there is no copy. The first answer makes the view idle or live.
+/// - Idle: there is a copy, but nothing keeps it current, so it ages. A successful poll makes it
+///   live, and so does a reader's call to a server with a leader while the view is followed.
+/// - Live: the loop keeps the copy current. It becomes idle when a poll fails or following ends.
+/// - Unconfirmed: [#invalidate] found a live copy outdated. Blocking queries keep waiting on it,
+///   but new readers need an answer from a server. An outdated idle copy is dropped instead.
+/// - Closed: final, after eviction, expiry, shutdown, or a denied or deleted token.
+///
+/// Invariants:
+///
+/// - The view never moves back within one timeline (the same cluster and snapshot restore).
+/// - The copy is replaced only by an answer that was computed for the view that it replaces.
+/// - A reader's call succeeds only if the view is at least as recent as the answer to that call.
+///
+/// Each call states the position of the view and the highest state index seen so far. A server that
+/// is behind that index catches up or fails the call, so its answer is not older than the view. The
+/// answer is applied, under the lock, only if the view is still the one that the call started from.
+/// Otherwise another answer has overtaken it, and it is discarded. A reader's call is then
+/// repeated, unless the view has already reached the position of the discarded answer.
+///
+/// A view is followed only while that saves calls: while a blocking query waits on it, and for a
+/// time after a read. That time is short after the first read, because most reads that are not
+/// repeated soon never are. Following also ends once many polls have returned without a read,
+/// because the next reader then gets all further changes with a single call.
+///
+/// Threading: thread-safe; guarded by its own lock. Futures and signals complete without it.
+final class Subscription<E> {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+  private static final Duration WAIT = Duration.ofMinutes(4);
+
+  // For how long a view is followed after its first read, and after any other. It stays in memory.
+  private static final Duration TRIAL = Duration.ofSeconds(10);
+  private static final Duration IDLE = Duration.ofMinutes(20);
+
+  private static final int MAX_UNREAD_POLLS = 32;
+  private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(30);
+  private static final int BASE_BYTES = 1024;
+
+  private final Views.Key key;
+  private final Subject<E> subject;
+  private final long subjectBytes;
+  private final Views views;
+  private final ViewContext context;
+  private final PeriodicTask loop;
+  private final TokenBucket rate;
+  private final SharedCall stale;
+  private final SharedCall linearizable;
+
+  private volatile State<E> state = new State<>(null, false, -1, new ChangeSignal());
+
+  /// The provenance of the latest applied reply. It is kept when the copy is dropped, so that the
+  /// next view is not older.
+  private volatile Provenance known = Provenance.NONE;
+
+  /// The provenance of the copy that was last invalidated. While the current copy has this
+  /// provenance, it is not served as the last known view.
+  private volatile @Nullable Provenance unconfirmed;
+
+  private volatile String token = "";
+  private volatile @Nullable BoundedCache<Subscription<?>, Subscription<?>> share;
+  private volatile boolean isForDns;
+
+  /// The number of reads, capped at 2: only the first read is treated differently.
+  private volatile int reads;
+
+  private volatile long readNanos;
+  private volatile int unreadPolls;
+  private volatile boolean wasRefused;
+  private volatile long refusedUntilNanos;
+  private volatile long followedUntilNanos;
+  private volatile Rest rest = Rest.IDLE;
+  private volatile boolean closed;
+  private int waiters;
+
+  /// The number of `waiters` that have not asked for a cached answer, and so are not rate limited.
+  private int promptWaiters;
+
+  private @Nullable Future<?> poll;
+
+  /// @param copy null before the first answer, after an invalidation, and after the end
+  /// @param isLive whether the loop runs, and has a server that has a leader
+  /// @param writes the number of this agent's writes that the view includes
+  /// @param replaced fires when the view or `isLive` changes
+  record State<E>(@Nullable ViewCopy<E> copy, boolean isLive, long writes, ChangeSignal replaced) {
+    @Nullable View<E> view() {
+      return copy == null ? null : copy.view();
+    }
+
+    boolean isEmpty() {
+      return copy == null || copy.view().isEmpty();
+    }
+  }
+
+  /// The reason why the loop pauses, if a reader may end that pause. A backoff after a failure is
+  /// `NONE`, because readers must not shorten it.
+  private enum Rest {
+    NONE,
+    IDLE,
+    RATE
+  }
+
+  /// @param isPoll whether the loop makes it
+  private record Call(boolean linearizable, boolean isPoll, Duration maxWait) {}
+
+  @SuppressWarnings("unchecked") // the caller has the subject with its type
+  Subscription(Views.Key key, Views views) {
+    this.key = key;
+    this.views = views;
+    subject = (Subject<E>) key.subject();
+    subjectBytes = HeapSize.of(key);
+    context = views.context();
+    readNanos = now();
+    refusedUntilNanos = readNanos;
+    followedUntilNanos = readNanos;
+    rate =
+        new TokenBucket(context.fetches().fetchRate(), context.fetches().fetchBurst(), readNanos);
+    stale = sharedCall(false);
+    linearizable = sharedCall(true);
+    loop = new PeriodicTask("view_subscription", context.timers(), this::backoff, _ -> round());
+    loop.startAfter(PeriodicTask.UNTIL_WOKEN);
+  }
+
+  private SharedCall sharedCall(boolean byLeader) {
+    return new SharedCall(
+        () -> call(new Call(byLeader, false, Duration.ZERO)), context.workers(), context.clock());
+  }
+
+  /// Spreads the retries after an outage over a time that grows with the number of agents.
+  private Duration backoff(int failures) {
+    Duration max = Duration.ofMillis(Math.clamp(10L * context.agents().getAsInt(), 2_000, 30_000));
+    return Backoff.doubling(Durations.divide(max, 8), max)
+        .jittered(context.random())
+        .pause(failures);
+  }
+
+  Views.Key key() {
+    return key;
+  }
+
+  State<E> state() {
+    return state;
+  }
+
+  /// Whether servers can report changes. Otherwise the view is fetched on demand.
+  boolean canFollow() {
+    return !(subject instanceof Action<?>);
+  }
+
+  /// The copy with its present age; null if there is none that may be used without a server.
+  @SuppressWarnings("ReferenceEquality") // each reply has its own provenance
+  @Nullable ViewCopy<E> lastKnown() {
+    State<E> now = state;
+    return now.copy == null || now.copy.provenance() == unconfirmed ? null : aged(now);
+  }
+
+  private @Nullable ViewCopy<E> aged(State<E> of) {
+    return of.copy != null && of.isLive
+        ? of.copy.currentAt(now() - CachePolicy.DETECTION.toNanos())
+        : of.copy;
+  }
+
+  /// Takes the view from before a restart. Call it before any other method.
+  ///
+  /// @param savedNanos when it was saved
+  @SuppressWarnings("unchecked") // it is the view of this subject
+  void restore(Reply<View<?>> saved, long savedNanos) {
+    reads = 1;
+    known = saved.provenance();
+    var copy = ViewCopy.of((View<E>) saved.value(), null, known, savedNanos);
+    state = new State<>(copy, false, -1, new ChangeSignal());
+  }
+
+  /// Sets the secret, which a view from the disk lacks.
+  void use(String secret) {
+    if (token.isEmpty()) {
+      token = secret;
+    }
+  }
+
+  /// Records a request. A blocking query counts once, however often it looks at the view.
+  void countRead(Demand demand) {
+    readNanos = now();
+    unreadPolls = 0;
+    if (reads < 2) {
+      reads = reads == 0 ? 1 : 2;
+    }
+    if (demand.isDns() && !isForDns) {
+      isForDns = true;
+      views.count(this);
+    }
+    var counted = share;
+    if (counted != null) {
+      var _ = counted.get(this);
+    }
+  }
+
+  Duration unread() {
+    return Duration.ofNanos(now() - readNanos);
+  }
+
+  boolean isForDns() {
+    return isForDns;
+  }
+
+  /// Sets the LRU cache of [ViewMemory] in which reads of this view are recorded. The call itself
+  /// counts as a read there.
+  void countIn(BoundedCache<Subscription<?>, Subscription<?>> memory) {
+    share = memory;
+    var _ = memory.get(this);
+  }
+
+  long bytes() {
+    ViewCopy<E> copy = state.copy;
+    return BASE_BYTES
+        + subjectBytes
+        + 2L * token.length()
+        + (copy == null ? 0 : copy.rowBytes() + copy.view().overheadBytes());
+  }
+
+  /// Whether a server has refused the view recently.
+  boolean isRefused() {
+    return now() - refusedUntilNanos < 0;
+  }
+
+  /// Whether the running call for stale readers has already taken longer than a reader's timeout.
+  boolean hangs(Duration timeout) {
+    return stale.exceeds(timeout);
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  private long now() {
+    return context.clock().nanos();
+  }
+
+  /// Extends the time for which the view is followed, without waking an idle loop.
+  void keepFollowing() {
+    if (canFollow()) {
+      followedUntilNanos = now() + (reads > 1 ? IDLE : TRIAL).toNanos();
+    }
+  }
+
+  /// As [#keepFollowing], but also wakes an idle loop.
+  void follow() {
+    keepFollowing();
+    if (canFollow()) {
+      endRest(Rest.IDLE);
+      if (reads <= 1) {
+        context.timers().after(TRIAL, this::endTrial);
+      }
+    }
+  }
+
+  private void endTrial() {
+    if (!isFollowed()) {
+      cancelPoll();
+    }
+  }
+
+  /// Finds out in the background when servers answer again.
+  void probe() {
+    if (canFollow()) {
+      follow();
+    } else {
+      var _ = stale.join();
+    }
+  }
+
+  /// Counts the blocking queries, which keep the view followed.
+  ///
+  /// @param isPrompt whether `cache.entry_fetch_rate` must not delay them, as the watch of a lock
+  void addWaiters(int count, boolean isPrompt) {
+    synchronized (this) {
+      waiters += count;
+      promptWaiters += isPrompt ? count : 0;
+    }
+    unreadPolls = 0;
+    follow();
+    if (count > 0 && isPrompt) {
+      endRest(Rest.RATE);
+    }
+  }
+
+  private void endRest(Rest kind) {
+    synchronized (this) {
+      if (rest != kind) {
+        return;
+      }
+      rest = Rest.NONE;
+    }
+    loop.wake();
+  }
+
+  private synchronized boolean isFollowed() {
+    return waiters > 0 || (now() - followedUntilNanos < 0 && unreadPolls < MAX_UNREAD_POLLS);
+  }
+
+  /// Completes when the view is as recent as a server, or the leader, was after this call.
+  ///
+  /// @return fails with a [NoViewException]
+  CompletableFuture<Void> update(boolean byLeader) {
+    return (byLeader ? linearizable : stale).join();
+  }
+
+  private CompletableFuture<Duration> round() {
+    boolean isLive;
+    synchronized (this) {
+      isLive = state.isLive;
+      rest = isFollowed() ? Rest.NONE : Rest.IDLE;
+      if (rest == Rest.IDLE) {
+        lose(); // an idle view has no waiters to signal
+        return CompletableFuture.completedFuture(PeriodicTask.UNTIL_WOKEN);
+      }
+    }
+    Duration maxWait = isLive ? context.random().around(WAIT) : Duration.ZERO;
+    return call(new Call(false, true, maxWait)).handle((_, failure) -> pauseAfter(failure));
+  }
+
+  private synchronized Duration pauseAfter(@Nullable Throwable failure) {
+    Throwable cause = failure == null ? null : AsyncErrors.cause(failure);
+    if (cause instanceof NoViewException refusal && !refusal.isOutage()) {
+      return REFUSAL_PAUSE;
+    }
+    if (cause != null && !(cause instanceof CancellationException)) {
+      throw new ApiException(ErrorKind.NO_LEADER, "failed to update a view", cause);
+    }
+    if (cause == null && waiters == 0) {
+      unreadPolls = Math.min(MAX_UNREAD_POLLS, unreadPolls + 1);
+    }
+    if (promptWaiters > 0) {
+      return Duration.ZERO;
+    }
+    rest = Rest.RATE;
+    return Duration.ofNanos(rate.takeNanos(now()));
+  }
+
+  private CompletableFuture<Void> call(Call call) {
+    if (closed) {
+      return CompletableFuture.failedFuture(NoViewException.refused("the view was closed"));
+    }
+    long writes = context.cluster().router().writes();
+    ViewCopy<E> base = state.copy;
+    View<E> view = base == null ? null : base.view();
+    CompletableFuture<Reply<Object>> sent =
+        context
+            .cluster()
+            .call(
+                ViewEncoding.request(subject, view, context.limitBytes().getAsLong() / 4),
+                options(call, view == null ? 0 : view.index()));
+    if (call.isPoll && !keepPoll(sent, base)) {
+      sent.cancel(false);
+    }
+    return sent.whenComplete((_, _) -> dropEndedPoll())
+        .thenApply(reply -> receive(call, base, writes, reply))
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(failed(call, failure)))
+        .thenCompose(done -> done ? CompletableFuture.completedFuture(null) : call(call));
+  }
+
+  /// Returns the options of a call. It does not wait for a leader: if it fails, the request is
+  /// forwarded, and would wait a second time.
+  private CallOptions options(Call call, long index) {
+    Provenance least = known.atLeast(views.invalidation.state(key.datacenter()).restoreIndex());
+    // Another server may have sent the result of a rollback that this one is still applying.
+    QueryOptions query =
+        call.linearizable
+            ? QueryOptions.DEFAULT
+            : QueryOptions.STALE.staleFrom(Math.min(index, least.stateIndex()));
+    return new CallOptions(
+        token,
+        key.datacenter(),
+        call.maxWait.isZero() ? query : query.blocking(index, call.maxWait),
+        least,
+        call.isPoll || call.linearizable,
+        false);
+  }
+
+  /// Drops the future of a completed poll. It would keep the reply in memory, which no budget
+  /// counts.
+  private synchronized void dropEndedPoll() {
+    if (poll != null && poll.isDone()) {
+      poll = null;
+    }
+  }
+
+  /// Stores the poll so that it can be cancelled. Returns false if the view has changed or was
+  /// closed since the poll was built.
+  private synchronized boolean keepPoll(Future<?> sent, @Nullable ViewCopy<E> base) {
+    poll = sent;
+    return !closed && isAt(base);
+  }
+
+  private boolean isAt(@Nullable ViewCopy<E> base) {
+    return Objects.equals(state.view(), base == null ? null : base.view());
+  }
+
+  /// Applies a reply, unless the view has changed since the call started. Returns false if the call
+  /// must be repeated: it is a reader's, and the view has not reached the position of its reply.
+  private boolean receive(Call call, @Nullable ViewCopy<E> base, long writes, Reply<?> reply) {
+    context.count(CounterMetric.CACHE_FETCH_SUCCESS, 1);
+    context.count(CounterMetric.VIEWS_RECEIVED, reply.bytes());
+    wasRefused = false;
+    Provenance earlier = known;
+    Provenance sent = reply.provenance();
+    ViewCopy<E> next =
+        ViewCopy.of(
+            ViewEncoding.view(subject, base == null ? null : base.view(), reply),
+            base,
+            sent.hasTimelineOf(earlier) ? sent.atLeast(earlier.stateIndex()) : sent,
+            now());
+    if (next.rowBytes() > context.limitBytes().getAsLong() / 2) {
+      forget();
+      throw new ApiException(ErrorKind.TOO_LARGE, "the view is too large for this agent");
+    }
+    State<E> previous;
+    State<E> current;
+    synchronized (this) {
+      if (views.invalidation.isObsolete(key, sent)) {
+        throw NoViewException.outage("the server has an obsolete state");
+      }
+      previous = state;
+      View<E> view = previous.view();
+      boolean applies = isAt(base);
+      if (closed
+          || !(applies || (view != null && view.position().continues(next.view().position())))) {
+        return call.isPoll;
+      }
+      current = advance(call, applies ? next : Objects.requireNonNull(previous.copy), writes);
+      state = current;
+    }
+    publish(previous, current, call.isPoll);
+    return true;
+  }
+
+  private State<E> advance(Call call, ViewCopy<E> next, long writes) {
+    if (known.cluster() != 0 && !known.hasTimelineOf(next.provenance())) {
+      context.count(CounterMetric.VIEWS_RESETS, 1);
+      LOG.debug("view was reset, because the servers have a restored or another state");
+    }
+    known = next.provenance();
+    boolean isLive =
+        state.isLive || call.isPoll || (!known.contact().isLeaderless() && isFollowed());
+    boolean isSame = isLive == state.isLive && next.view().equals(state.view());
+    return new State<>(
+        next,
+        isLive,
+        Math.max(state.writes, call.maxWait.isZero() ? writes : -1),
+        isSame ? state.replaced : new ChangeSignal());
+  }
+
+  /// Notifies the readers, and lets the loop continue from the new view.
+  private void publish(State<E> previous, State<E> current, boolean byPoll) {
+    boolean hasChanged = !Objects.equals(current.view(), previous.view());
+    if (hasChanged) {
+      views.changed(this);
+    }
+    if (!current.replaced.equals(previous.replaced)) {
+      previous.replaced.signal();
+    }
+    if (byPoll) {
+      return;
+    }
+    if (hasChanged) {
+      cancelPoll();
+    }
+    if (current.isLive && !previous.isLive) {
+      loop.wake();
+    }
+  }
+
+  private void cancelPoll() {
+    Future<?> open;
+    synchronized (this) {
+      open = poll;
+    }
+    if (open != null) {
+      open.cancel(false);
+    }
+  }
+
+  /// Marks a live view as no longer live, so that it starts to age. Returns the signal that the
+  /// caller must fire after releasing the lock.
+  private synchronized ChangeSignal lose() {
+    return state.isLive ? interrupt() : new ChangeSignal();
+  }
+
+  /// As [#lose], but also if the view is not live. The signal then wakes the blocking queries that
+  /// kept waiting through an outage.
+  private synchronized ChangeSignal interrupt() {
+    State<E> previous = state;
+    state = new State<>(aged(previous), false, previous.writes, new ChangeSignal());
+    return previous.replaced;
+  }
+
+  private Throwable failed(Call call, Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    if (cause instanceof CancellationException) {
+      return cause;
+    }
+    context.count(CounterMetric.CACHE_FETCH_ERROR, 1);
+    String reason = String.valueOf(cause.getMessage());
+    if (PermissionDeniedException.isDenial(cause)) {
+      boolean hadCopy = state.copy != null;
+      close();
+      if (hadCopy) {
+        views.invalidated();
+      }
+      return NoViewException.refused(reason);
+    }
+    boolean isOutage =
+        cause instanceof NoViewException missing ? missing.isOutage() : RpcErrors.isOutage(cause);
+    if (!isOutage) {
+      refuse(call, cause);
+    }
+    if (call.isPoll) {
+      (isOutage ? lose() : interrupt()).signal();
+    }
+    return isOutage ? NoViewException.outage(reason) : NoViewException.refused(reason);
+  }
+
+  /// Records that a server refused the view, so that requests are forwarded for a while. The first
+  /// refusal of a reader's call starts no such pause, because the forwarded request may remove the
+  /// cause, for example by creating the certificate authority.
+  private void refuse(Call call, Throwable cause) {
+    if (!(cause instanceof ApiException
+        || cause instanceof RpcException
+        || cause instanceof NoViewException)) {
+      AsyncErrors.report(cause);
+    }
+    if (call.isPoll || wasRefused) {
+      refusedUntilNanos = now() + REFUSAL_PAUSE.toNanos();
+    }
+    wasRefused = true;
+    LOG.atDebug()
+        .addKeyValue("error", cause.getMessage())
+        .log("view was refused, requests are forwarded");
+  }
+
+  /// Ends the use of the copy if the test finds it outdated. A followed one is confirmed instead,
+  /// so that its blocking queries keep waiting; until then it answers no other reader.
+  ///
+  /// @param isRevoked whether the token no longer exists, which ends the view
+  /// @return whether it was outdated
+  boolean invalidate(Invalidation.Test test, boolean isRevoked) {
+    State<E> now;
+    synchronized (this) {
+      now = state;
+      if (now.copy == null || !test.isOutdated(key, now.copy.provenance())) {
+        return false;
+      }
+      unconfirmed = now.copy.provenance();
+      state = new State<>(now.copy, now.isLive, -1, now.replaced);
+    }
+    if (isRevoked) {
+      close();
+    } else if (now.isLive) {
+      var _ = stale.join();
+    } else {
+      forget();
+    }
+    return true;
+  }
+
+  /// Drops the copy. Its readers start again.
+  private void forget() {
+    State<E> previous;
+    synchronized (this) {
+      previous = state;
+      state = new State<>(null, false, -1, new ChangeSignal());
+    }
+    views.changed(this);
+    previous.replaced.signal();
+  }
+
+  /// Stops the loop and drops the copy permanently.
+  void close() {
+    closed = true;
+    loop.close();
+    cancelPoll();
+    forget();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.cache.view;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.environment.process;
+
+import org.jspecify.annotations.NullMarked;

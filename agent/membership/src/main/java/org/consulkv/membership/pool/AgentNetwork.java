@@ -1,0 +1,54 @@
+package org.consulkv.membership.pool;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.consulkv.gossip.net.GossipPool;
+import org.consulkv.gossip.net.PoolConfig;
+import org.consulkv.gossip.net.PoolListener;
+import org.consulkv.gossip.serf.Keyring;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.rpc.RpcConnections;
+import org.consulkv.rpc.RpcLimits;
+import org.consulkv.rpc.RpcTls;
+
+/// Opens an agent's gossip pools, and a client agent's connections to servers. A process with many
+/// agents provides one that shares event loops among them.
+///
+/// Threading: thread-safe.
+public interface AgentNetwork {
+  /// Gives each agent its own event loops.
+  AgentNetwork DEDICATED =
+      new AgentNetwork() {
+        @Override
+        public GossipPool pool(
+            PoolConfig config,
+            Keyring keyring,
+            Clock clock,
+            RandomSource randomSource,
+            PoolListener listener)
+            throws IOException {
+          return GossipPool.start(config, keyring, clock, randomSource, listener);
+        }
+
+        @Override
+        public RpcClient client(Supplier<Optional<RpcTls>> tls) {
+          return RpcConnections.start("rpc-client", tls, RpcLimits.DEFAULT)
+              .separatingLargeRequests();
+        }
+      };
+
+  /// Starts a pool, like [GossipPool#start]. Blocks.
+  GossipPool pool(
+      PoolConfig config,
+      Keyring keyring,
+      Clock clock,
+      RandomSource randomSource,
+      PoolListener listener)
+      throws IOException;
+
+  /// @param tls read again for every connection
+  RpcClient client(Supplier<Optional<RpcTls>> tls);
+}

@@ -1,0 +1,110 @@
+package org.consulkv.membership.pool;
+
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.environment.AgentException;
+import org.consulkv.gossip.net.GossipPool;
+import org.consulkv.gossip.swim.Address;
+
+/// One attempt to join a list of agents.
+///
+/// Threading: confined to the thread that joins, which blocks.
+final class JoinAttempt {
+  private final GossipPool pool;
+  private final KnownMembers known;
+  private final List<String> failures = new ArrayList<>();
+  private int joined;
+
+  /// The treatment of an address that belongs to a running member of this agent's pool.
+  enum KnownMembers {
+    /// Exchanges all members with it, as with any other address.
+    JOIN,
+
+    /// Only announces this agent to it, and counts it as joined.
+    SKIP
+  }
+
+  private JoinAttempt(GossipPool pool, KnownMembers known) {
+    this.pool = pool;
+    this.known = known;
+  }
+
+  /// Joins all agents that can be reached.
+  ///
+  /// @return their number, without this agent itself
+  /// @throws AgentException if there are none, with the reason for each address
+  static int join(GossipPool pool, List<String> addresses, KnownMembers known) {
+    JoinAttempt attempt = new JoinAttempt(pool, known);
+    Set<Address> all = attempt.resolve(addresses);
+    boolean self = all.remove(pool.address());
+    all.forEach(attempt::join);
+    if (attempt.joined == 0 && !self) {
+      throw new AgentException(attempt.message());
+    }
+    return attempt.joined;
+  }
+
+  /// Joins one agent.
+  ///
+  /// @throws AgentException if it cannot be joined
+  static void join(GossipPool pool, Address address) {
+    JoinAttempt attempt = new JoinAttempt(pool, KnownMembers.JOIN);
+    attempt.join(address);
+    if (attempt.joined == 0) {
+      throw new AgentException(attempt.message());
+    }
+  }
+
+  private Set<Address> resolve(List<String> addresses) {
+    Set<Address> all = new LinkedHashSet<>();
+    for (String text : addresses) {
+      try {
+        all.addAll(JoinAddress.parse(text, pool.address().port()).resolve());
+      } catch (UnknownHostException _) {
+        failures.add("Failed to resolve " + text + ": lookup " + text + ": no such host");
+      } catch (IllegalArgumentException e) {
+        failures.add("Failed to resolve " + text + ": " + e.getMessage());
+      }
+    }
+    return all;
+  }
+
+  private void join(Address address) {
+    try {
+      boolean skipped = known == KnownMembers.SKIP && pool.introduceTo(address).join();
+      joined += skipped ? 1 : pool.join(List.of(address), true).join();
+    } catch (CompletionException e) {
+      Throwable cause = e.getCause() == null ? e : e.getCause();
+      failures.add(
+          "Failed to join "
+              + address
+              + ": "
+              + describe(address, String.valueOf(cause.getMessage())));
+    }
+  }
+
+  private static String describe(Address address, String message) {
+    String text = Ascii.lower(message);
+    if (text.contains("refused:") || text.contains("connection refused")) {
+      return "dial tcp " + address + ": connect: connection refused";
+    } else if (text.contains("timed out")) {
+      return "dial tcp " + address + ": i/o timeout";
+    } else if (text.contains("no route")) {
+      return "dial tcp " + address + ": connect: no route to host";
+    }
+    return message.substring(message.indexOf(": ") + 1).strip();
+  }
+
+  private String message() {
+    StringBuilder text = new StringBuilder();
+    text.append(failures.size()).append(failures.size() == 1 ? " error" : " errors");
+    text.append(" occurred:\n");
+    failures.forEach(failure -> text.append("\t* ").append(failure).append('\n'));
+    return text.append('\n').toString();
+  }
+}

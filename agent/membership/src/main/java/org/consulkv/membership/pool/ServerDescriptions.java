@@ -1,0 +1,64 @@
+package org.consulkv.membership.pool;
+
+import static org.consulkv.membership.pool.MemberCalls.DESCRIBE;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.membership.ServerInfo;
+import org.consulkv.membership.pool.MemberCalls.ServerDescription;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.ports.rpc.RpcMethods;
+
+/// The call with which an agent asks a server to describe itself. With TLS, only the owner of a
+/// server's certificate can answer it. It needs no token, because gossip has the same data.
+///
+/// Threading: stateless.
+final class ServerDescriptions {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private ServerDescriptions() {}
+
+  /// @param self empty until this server has started its gossip pool
+  static void addMethod(RpcMethods methods, Supplier<Optional<ServerInfo>> self) {
+    methods.on(
+        DESCRIBE.name(),
+        _ ->
+            self.get()
+                .map(server -> CompletableFuture.completedFuture(encode(server)))
+                .orElseGet(() ->
+                    CompletableFuture.failedFuture(
+                        new RpcException(Reason.UNREACHABLE, "this server is starting"))));
+  }
+
+  static CompletableFuture<ServerInfo> request(RpcClient rpc, InetSocketAddress server) {
+    return rpc.call(server, DESCRIBE.name(), Bytes.EMPTY, TIMEOUT)
+        .thenApply(ServerDescriptions::decode);
+  }
+
+  private static Bytes encode(ServerInfo server) {
+    Bytes address = Bytes.owning(server.address().getAddress().getAddress());
+    return DESCRIBE.encodeResponse(
+        new ServerDescription(server.name(), address, server.alive(), server.tags()));
+  }
+
+  private static ServerInfo decode(Bytes encoded) {
+    ServerDescription server = DESCRIBE.decodeResponse(encoded);
+    try {
+      InetAddress ip = InetAddress.getByAddress(server.address().toArray());
+      return MemberTags.server(server.name(), ip, server.alive(), new TreeMap<>(server.tags()))
+          .orElseThrow(() -> new RpcException(Reason.REFUSED, "malformed server description"));
+    } catch (UnknownHostException e) {
+      throw new RpcException(Reason.REFUSED, "malformed server description", e);
+    }
+  }
+}

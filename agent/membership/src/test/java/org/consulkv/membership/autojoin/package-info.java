@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.membership.autojoin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.membership.coordinate;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.membership.event;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.membership.pool;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The ACL tokens that an agent uses for its own calls.
-@NullMarked
-package org.consulkv.node.acl;
-
-import org.jspecify.annotations.NullMarked;

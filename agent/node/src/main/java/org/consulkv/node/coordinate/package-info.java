@@ -1,5 +1,0 @@
-/// Network coordinates, which estimate round-trip times between nodes.
-@NullMarked
-package org.consulkv.node.coordinate;
-
-import org.jspecify.annotations.NullMarked;

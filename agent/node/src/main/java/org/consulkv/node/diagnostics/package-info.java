@@ -1,5 +1,0 @@
-/// Collects the facts about an agent and its servers that `consul doctor` judges.
-@NullMarked
-package org.consulkv.node.diagnostics;
-
-import org.jspecify.annotations.NullMarked;

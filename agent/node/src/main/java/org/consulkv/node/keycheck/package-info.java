@@ -1,5 +1,0 @@
-/// Runs the checks that keys bring with them, and reports their results to the servers.
-@NullMarked
-package org.consulkv.node.keycheck;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The agent's log: Consul's text and JSON lines, files with rotation, and live streams.
-@NullMarked
-package org.consulkv.node.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Switches the maintenance mode of any agent of the datacenter, for a request to the leader.
-@NullMarked
-package org.consulkv.node.maintenance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Calls to other agents: choice of the server, retries while none can answer, and rate limits.
-@NullMarked
-package org.consulkv.node.router;
-
-import org.jspecify.annotations.NullMarked;

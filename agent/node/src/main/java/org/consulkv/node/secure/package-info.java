@@ -1,5 +1,0 @@
-/// `consul agent -secure`: creates, distributes and applies the secrets of a cluster.
-@NullMarked
-package org.consulkv.node.secure;
-
-import org.jspecify.annotations.NullMarked;

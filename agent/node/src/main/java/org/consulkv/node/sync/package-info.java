@@ -1,5 +1,0 @@
-/// Anti-entropy: keeps the catalog equal to the agent's local services and checks.
-@NullMarked
-package org.consulkv.node.sync;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.autojoin;
-
-import org.jspecify.annotations.NullMarked;

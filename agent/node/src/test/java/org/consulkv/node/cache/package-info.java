@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.cache;
-
-import org.jspecify.annotations.NullMarked;

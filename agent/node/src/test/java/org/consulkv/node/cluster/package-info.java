@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.coordinate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.diagnostics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.event;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.local;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.metrics;
-
-import org.jspecify.annotations.NullMarked;

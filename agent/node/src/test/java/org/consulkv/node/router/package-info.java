@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.router;
-
-import org.jspecify.annotations.NullMarked;

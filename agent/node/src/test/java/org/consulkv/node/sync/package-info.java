@@ -1,4 +1,0 @@
-@NullMarked
-package org.consulkv.node.sync;
-
-import org.jspecify.annotations.NullMarked;

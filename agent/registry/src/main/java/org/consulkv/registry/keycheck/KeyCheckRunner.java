@@ -1,0 +1,267 @@
+package org.consulkv.registry.keycheck;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.consulkv.base.time.Durations;
+import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckListener;
+import org.consulkv.checks.CheckRunners;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.Probe;
+import org.consulkv.config.definition.OwnChecks;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.registry.local.DeferredOutputs;
+import org.consulkv.server.keyvalue.keycheck.Assignment;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.state.health.KeyFailure;
+import org.consulkv.state.kv.Binding;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the own checks of keys that belong to this agent's node. Nothing is saved: after a restart
+/// the agent gets them from the servers, and they keep their stored status until their first
+/// result.
+///
+/// These checks are not registered in the catalog, where they would affect sessions and services,
+/// and could outlive their keys.
+///
+/// Threading: guarded by its own lock.
+public final class KeyCheckRunner implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// New checks start within this time for each check of the agent, and within their interval. So a
+  /// few have their first result at once, and thousands spread their load.
+  private static final Duration SPREAD = Duration.ofMillis(10);
+
+  private static final String ID_PREFIX = "key-check:";
+
+  /// The usual memory of a running probe with its connection, its output and a short definition.
+  private static final int CHECK_BYTES = 12 << 10;
+
+  private static final int SHORT_DEFINITION_BYTES = 256;
+
+  /// A parsed definition is this many times as large as its JSON if it has many short headers.
+  private static final int DEFINITION_FACTOR = 16;
+
+  private static final String NO_MEMORY =
+      "too many keys have their checks on it; remove some, or give it a larger heap (-Xmx)";
+
+  private final String node;
+  private final KeyCheckClient client;
+  private final Account memory;
+  private final AssignmentWatch watch;
+  private final DeferredOutputs deferrals;
+  private final ResultQueue results;
+  private final CheckRunners runners;
+  private final Map<String, Assignment> assigned = new HashMap<>();
+
+  /// The ids of the checks that did not fit. Each takes far less memory than one that runs.
+  private final Set<String> refused = new HashSet<>();
+
+  /// The ids of those assigned and refused checks that the current list has named so far.
+  private final Set<String> listed = new HashSet<>();
+
+  private boolean overflowed;
+
+  /// By the id of the assignment, which is also the name of the definition.
+  private final Map<String, CheckDefinition> running = new HashMap<>();
+
+  /// @param newRunners creates runners that only this object uses
+  /// @param updateInterval `check_update_interval`
+  /// @param memory only for the checks of this object; those that do not fit are critical
+  public KeyCheckRunner(
+      String node,
+      KeyCheckClient client,
+      Function<CheckListener, CheckRunners> newRunners,
+      Duration updateInterval,
+      Account memory,
+      Timers timers,
+      RandomSource randomSource) {
+    this.node = node;
+    this.client = client;
+    this.memory = memory;
+    deferrals = new DeferredOutputs(timers, randomSource, updateInterval);
+    results = new ResultQueue(client, timers, randomSource, deferrals);
+    runners = newRunners.apply(new Listener());
+    watch = new AssignmentWatch(client, timers, randomSource, new Assignments());
+  }
+
+  public void start() {
+    watch.start();
+  }
+
+  /// The number of checks that run.
+  public synchronized int size() {
+    return running.size();
+  }
+
+  /// Changes `check_update_interval` and `discard_check_output`.
+  public void reload(Duration updateInterval, boolean discardOutput) {
+    deferrals.interval(updateInterval);
+    runners.discardOutput(discardOutput);
+  }
+
+  private synchronized void assign(List<Assignment> checks, boolean first) {
+    if (first) {
+      listed.clear();
+    }
+    Duration spread = Durations.multiply(SPREAD, assigned.size() + checks.size());
+    for (Assignment check : checks) {
+      Assignment old = assigned.get(check.id());
+      if (old != null && !old.equals(check)) {
+        stop(old);
+      }
+      if (check.equals(old) || admit(check, spread)) {
+        listed.add(check.id());
+      }
+    }
+  }
+
+  /// Starts or refuses a new check. Returns false if there is no room even to report the refusal.
+  private boolean admit(Assignment check, Duration spread) {
+    if (memory.tryReserve(CallerId.SYSTEM, bytes(check))) {
+      refused.remove(check.id());
+      assigned.put(check.id(), check);
+
+      start(check, spread);
+      return true;
+    }
+    if (!overflowed) {
+      LOG.atWarn()
+          .addKeyValue("running", running.size())
+          .log(
+              "no memory for further checks of keys; remove some, or give the agent a larger heap");
+      overflowed = true;
+    }
+    if (refused.size() < 4 * memory.limitBytes() / CHECK_BYTES && refused.add(check.id())) {
+      cannotRun(check, NO_MEMORY);
+    }
+    return refused.contains(check.id());
+  }
+
+  private static long bytes(Assignment check) {
+    return CHECK_BYTES
+        + (long) DEFINITION_FACTOR
+            * Math.max(0, check.definition().length() - SHORT_DEFINITION_BYTES);
+  }
+
+  /// Returns whether this has made room for refused checks.
+  private synchronized boolean stopUnlisted() {
+    List<Assignment> removed =
+        assigned.values().stream().filter(check -> !listed.contains(check.id())).toList();
+    removed.forEach(this::stop);
+    refused.stream().filter(id -> !listed.contains(id)).forEach(results::remove);
+    refused.retainAll(listed);
+    overflowed &= !refused.isEmpty();
+    return !removed.isEmpty() && !refused.isEmpty();
+  }
+
+  private void start(Assignment check, Duration spread) {
+    CheckDefinition definition;
+    try {
+      definition = definition(check);
+    } catch (IllegalArgumentException e) {
+      cannotRun(check, String.valueOf(e.getMessage()));
+      return;
+    }
+    running.put(check.id(), definition);
+    runners.start(definition, spread, client.resumedStatus(check.id()).orElse(null));
+  }
+
+  private void cannotRun(Assignment check, String reason) {
+    add(check.id(), CheckStatus.CRITICAL.text(), KeyFailure.CANNOT_RUN + reason);
+  }
+
+  /// A restored snapshot may contain any definition, so [OwnChecks] validates it again.
+  ///
+  /// The id appears in the log. If the agent may not know the key, the id has the target instead,
+  /// without a query, which may have secrets. Ids ignore case, so a key alone is not unique.
+  CheckDefinition definition(Assignment check) {
+    CheckDefinition definition =
+        OwnChecks.definition(
+            new Binding.OwnCheck(node, check.type(), "", check.definition(), Duration.ZERO, ""));
+    if (definition.probe() instanceof Probe.Ttl) {
+      throw new IllegalArgumentException("it has no target");
+    }
+    String target = OwnChecks.target(definition).split("\\?", 2)[0];
+    String id =
+        check.key().isEmpty()
+            ? ID_PREFIX + check.id() + ":" + target
+            : "key:" + check.key() + " (" + check.id() + ")";
+    return definition.withIdentity(id, check.id(), "");
+  }
+
+  private void stop(Assignment check) {
+    assigned.remove(check.id());
+    memory.release(CallerId.SYSTEM, bytes(check));
+    CheckDefinition definition = running.remove(check.id());
+    if (definition != null) {
+      runners.stop(definition.id());
+    }
+    results.remove(check.id());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a result may be that of an earlier start of this check
+  private synchronized void received(CheckDefinition check, String status, String output) {
+    if (running.get(check.name()) == check) {
+      add(check.name(), status, output);
+    }
+  }
+
+  private void add(String id, String status, String output) {
+    int length = Math.min(output.length(), KeyCheckOperations.MAX_OUTPUT_LENGTH);
+    if (length > 0 && Character.isHighSurrogate(output.charAt(length - 1))) {
+      length--;
+    }
+    results.add(new CheckResult(id, status, output.substring(0, length)));
+  }
+
+  private final class Assignments implements AssignmentWatch.Listener {
+    @Override
+    public void page(List<Assignment> checks, boolean first) {
+      assign(checks, first);
+    }
+
+    @Override
+    public boolean complete() {
+      return stopUnlisted();
+    }
+
+    @Override
+    public void restored() {
+      results.sendAll();
+    }
+  }
+
+  private final class Listener implements CheckListener {
+    @Override
+    public void report(CheckDefinition check, CheckStatus status, String output) {
+      received(check, status.text(), output);
+    }
+
+    @Override
+    public void reportInGracePeriod(CheckDefinition check, String output) {
+      received(check, "", output);
+    }
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+    synchronized (this) {
+      listed.clear();
+      stopUnlisted();
+    }
+    results.close();
+    runners.close();
+  }
+}

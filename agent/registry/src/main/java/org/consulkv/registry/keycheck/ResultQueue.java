@@ -1,0 +1,159 @@
+package org.consulkv.registry.keycheck;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.registry.local.DeferredOutputs;
+import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends the results of checks to the servers in batches, one at a time. A new status is sent at
+/// once, and new output alone is deferred. All results are repeated periodically, because a late
+/// report may have replaced them; servers log only those that differ.
+///
+/// Threading: guarded by its own lock, which is not held during calls of the client.
+final class ResultQueue implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// Collects the results of a batch.
+  private static final Duration DELAY = Duration.ofMillis(20);
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+  private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
+
+  private final KeyCheckClient client;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final DeferredOutputs deferrals;
+
+  /// The results that the servers should have.
+  private final Map<String, CheckResult> published = new HashMap<>();
+
+  private final Map<String, CheckResult> deferred = new HashMap<>();
+  private final SequencedSet<String> unsent = new LinkedHashSet<>();
+  private boolean sending;
+  private boolean failing;
+  private @Nullable Scheduled repetition;
+
+  ResultQueue(
+      KeyCheckClient client, Timers timers, RandomSource randomSource, DeferredOutputs deferrals) {
+    this.client = client;
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.deferrals = deferrals;
+  }
+
+  synchronized void add(CheckResult result) {
+    String id = result.ownId();
+    CheckResult last = published.get(id);
+    if (result.equals(last)) {
+      deferred.remove(id);
+    } else if (last != null
+        && last.status().equals(result.status())
+        && deferrals.defer(id, () -> endDelay(id))) {
+      deferred.put(id, result);
+    } else {
+      deferrals.cancel(id);
+      deferred.remove(id);
+      publish(result);
+    }
+  }
+
+  /// Drops the results of a check that has stopped.
+  synchronized void remove(String id) {
+    deferrals.cancel(id);
+    deferred.remove(id);
+    published.remove(id);
+    unsent.remove(id);
+  }
+
+  private synchronized void endDelay(String id) {
+    CheckResult result = deferrals.endDelay(id) ? deferred.remove(id) : null;
+    if (result != null) {
+      publish(result);
+    }
+  }
+
+  private void publish(CheckResult result) {
+    published.put(result.ownId(), result);
+    unsent.add(result.ownId());
+    schedule(DELAY);
+  }
+
+  private synchronized void repeat() {
+    repetition = null;
+    sendAll();
+  }
+
+  /// Sends all results again.
+  synchronized void sendAll() {
+    unsent.addAll(published.keySet());
+    schedule(DELAY);
+  }
+
+  private void schedule(Duration delay) {
+    if (repetition == null && !published.isEmpty()) {
+      repetition = timers.after(randomSource.around(REPEAT_INTERVAL), this::repeat);
+    }
+    if (!sending && !unsent.isEmpty()) {
+      sending = true;
+      timers.after(delay, this::send);
+    }
+  }
+
+  private void send() {
+    List<CheckResult> batch = takeBatch();
+    if (!batch.isEmpty()) {
+      AsyncErrors.whenDone(
+          AsyncErrors.attempt(() -> client.report(batch)), (_, failure) -> sent(batch, failure));
+    }
+  }
+
+  private synchronized List<CheckResult> takeBatch() {
+    List<CheckResult> batch = new ArrayList<>();
+    int room = KeyCheckClient.MAX_OUTPUTS_LENGTH;
+    while (!unsent.isEmpty()
+        && batch.size() < KeyCheckClient.MAX_RESULTS
+        && room >= KeyCheckOperations.MAX_OUTPUT_LENGTH) {
+      CheckResult result = Objects.requireNonNull(published.get(unsent.removeFirst()));
+      batch.add(result);
+      room -= result.output().length();
+    }
+    sending = !batch.isEmpty();
+    return batch;
+  }
+
+  private synchronized void sent(List<CheckResult> batch, @Nullable Throwable failure) {
+    sending = false;
+    if (failure != null) {
+      batch.stream().map(CheckResult::ownId).filter(published::containsKey).forEach(unsent::add);
+      if (!failing && !unsent.isEmpty()) {
+        LOG.atWarn()
+            .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+            .log("failed to report the results of checks of keys, will retry");
+      }
+    }
+    failing = failure != null;
+    schedule(failing ? randomSource.around(RETRY_PAUSE) : Duration.ZERO);
+  }
+
+  @Override
+  public synchronized void close() {
+    List.copyOf(published.keySet()).forEach(this::remove);
+    if (repetition != null) {
+      repetition.cancel();
+    }
+  }
+}

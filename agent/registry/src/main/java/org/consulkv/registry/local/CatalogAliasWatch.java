@@ -1,0 +1,82 @@
+package org.consulkv.registry.local;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.consulkv.checks.AliasSource;
+import org.consulkv.checks.AliasSource.Aliased;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.ports.loop.WatchLoop;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.catalog.Check;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Watches the checks of another node in the catalog with repeated blocking queries. A target that
+/// the token may not read counts as missing. Other failures say nothing about the target, so the
+/// alias check keeps its status, also through an outage of the servers.
+///
+/// Threading: answers arrive one at a time, on virtual threads unless the first is immediate.
+final class CatalogAliasWatch {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// The mean pause after a failed query, and after one that the token did not permit.
+  static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+
+  private CatalogAliasWatch() {}
+
+  /// @param query starts a blocking query after an index; cancelling its future ends it
+  static AliasSource.AliasWatch start(
+      LongFunction<CompletableFuture<Indexed<Optional<List<Check>>>>> query,
+      String node,
+      Timers timers,
+      RandomSource randomSource,
+      Consumer<Optional<List<Aliased>>> changed) {
+    PeriodicTask task =
+        WatchLoop.of(
+            "alias_watch",
+            timers,
+            Backoff.fixed(RETRY_PAUSE).jittered(randomSource),
+            query,
+            found -> {
+              changed.accept(
+                  found
+                      .value()
+                      .map(checks -> checks.stream().map(CatalogAliasWatch::aliased).toList()));
+              return new WatchLoop.Next(found.index(), Duration.ZERO);
+            });
+    task.on(Thread::startVirtualThread)
+        .onFailure((cause, failures) -> {
+          if (PermissionDeniedException.isDenial(cause)) {
+            changed.accept(Optional.empty());
+          } else if (failures == 1) {
+            warn(node, cause);
+          }
+        })
+        .start();
+    return task::close;
+  }
+
+  private static Aliased aliased(Check check) {
+    return new Aliased(
+        check.id(),
+        check.name(),
+        CheckStatus.of(check.status()).orElse(CheckStatus.CRITICAL),
+        check.output());
+  }
+
+  private static void warn(String node, Throwable cause) {
+    LOG.atWarn()
+        .addKeyValue("node", node)
+        .addKeyValue("error", cause.getMessage())
+        .log("failed to read the checks of an alias check's target, will retry");
+  }
+}

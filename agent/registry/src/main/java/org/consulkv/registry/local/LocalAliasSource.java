@@ -1,0 +1,209 @@
+package org.consulkv.registry.local;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.checks.AliasSource;
+import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.Probe;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.server.discovery.catalog.AgentPermissions;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.permission.Caller;
+import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.state.catalog.Check;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Watches the checks that alias checks mirror: this agent's own in its local state, those of other
+/// nodes in the catalog. A target that the token of the alias check may not read counts as missing.
+///
+/// Threading: thread-safe.
+public final class LocalAliasSource implements AliasSource {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  private final LocalState state;
+  private final CatalogCheckSource catalog;
+  private final Optional<TokenSource> permissions;
+  private final Supplier<String> agentToken;
+  private final Timers timers;
+  private final AliasUpdates updates;
+
+  /// The local watches by the id of their service. Guarded by itself.
+  private final Map<FoldedName, Set<LocalWatch>> byTarget = new HashMap<>();
+
+  /// @param permissions empty without access control
+  /// @param agentToken reads other nodes for checks of the configuration that have no token
+  public LocalAliasSource(
+      LocalState state,
+      CatalogCheckSource catalog,
+      Optional<TokenSource> permissions,
+      Supplier<String> agentToken,
+      Timers timers) {
+    this.state = state;
+    this.catalog = catalog;
+    this.permissions = permissions;
+    this.agentToken = agentToken;
+    this.timers = timers;
+    updates = new AliasUpdates(timers);
+    var _ = state.changes().ofChecks(this::checksChanged); // lasts as long as the state
+  }
+
+  private void checksChanged(String serviceId) {
+    List<LocalWatch> watches;
+    synchronized (byTarget) {
+      watches = List.copyOf(byTarget.getOrDefault(FoldedName.of(serviceId), Set.of()));
+    }
+    if (!watches.isEmpty()) {
+      updates.request(watches);
+    }
+  }
+
+  @Override
+  public AliasWatch watch(
+      CheckDefinition check, Probe.Alias target, Consumer<Optional<List<Aliased>>> changed) {
+    boolean isLocal =
+        target.node().isEmpty() || FoldedName.same(target.node(), state.node().name());
+    return isLocal
+        ? new LocalWatch(check.id(), target.serviceId(), changed).start()
+        : catalog.watch(target, () -> callerToken(check.id()).orElseGet(agentToken), changed);
+  }
+
+  /// As [LocalState#callerToken]; the anonymous token for a check that was just removed.
+  private Optional<String> callerToken(String checkId) {
+    return state.check(checkId).map(state::callerToken).orElseGet(() -> Optional.of(""));
+  }
+
+  /// Threading: [#run] is called by one thread at a time.
+  private final class LocalWatch implements AliasUpdates.Update {
+    private final String aliasId;
+    private final String serviceId;
+    private final Consumer<Optional<List<Aliased>>> changed;
+
+    /// Set when the token's permissions were just fetched, so that a denial is final.
+    private final AtomicBoolean refreshed = new AtomicBoolean();
+
+    private volatile boolean closed;
+    private @Nullable Scheduled retry;
+
+    LocalWatch(String aliasId, String serviceId, Consumer<Optional<List<Aliased>>> changed) {
+      this.aliasId = aliasId;
+      this.serviceId = serviceId;
+      this.changed = changed;
+    }
+
+    AliasWatch start() {
+      FoldedName target = FoldedName.of(serviceId);
+      synchronized (byTarget) {
+        byTarget.computeIfAbsent(target, _ -> new LinkedHashSet<>()).add(this);
+      }
+      update();
+      return () -> {
+        closed = true;
+        synchronized (byTarget) {
+          byTarget.computeIfPresent(
+              target, (_, watches) -> watches.remove(this) && watches.isEmpty() ? null : watches);
+        }
+      };
+    }
+
+    private void update() {
+      updates.request(List.of(this));
+    }
+
+    @Override
+    public int run() {
+      if (closed) {
+        return 0;
+      }
+      Optional<List<LocalCheck>> checks =
+          serviceId.isEmpty() || state.service(serviceId).isPresent()
+              ? Optional.of(state.checksOf(serviceId))
+              : Optional.empty();
+      report(checks);
+      return checks.map(List::size).orElse(0);
+    }
+
+    private void report(Optional<List<LocalCheck>> checks) {
+      Optional<String> token = permissions.flatMap(_ -> callerToken(aliasId));
+      boolean isFinal = refreshed.getAndSet(false);
+      boolean wasDenied = retry != null;
+      if (retry != null) {
+        retry.cancel();
+        retry = null;
+      }
+      if (token.isEmpty() || checks.isEmpty() || mayRead(token.get(), checks.get())) {
+        changed.accept(checks.map(this::withoutAlias));
+        return;
+      }
+      var refresh =
+          isFinal
+              ? Optional.<CompletableFuture<Void>>empty()
+              : permissions.orElseThrow().refresh(token.get());
+      retry =
+          wasDenied || refresh.isEmpty()
+              ? timers.after(CatalogAliasWatch.RETRY_PAUSE, this::update)
+              : null;
+      if (refresh.isPresent()) {
+        var _ =
+            refresh
+                .get()
+                .whenComplete((_, _) -> {
+                  refreshed.set(true);
+                  update();
+                });
+        return;
+      }
+      if (!wasDenied) {
+        LOG.atWarn()
+            .addKeyValue("check", aliasId)
+            .log("the token of an alias check may not read its target");
+      }
+      changed.accept(Optional.empty());
+    }
+
+    /// The checks are tested too, because the service may have been replaced since they were read.
+    private boolean mayRead(String token, List<LocalCheck> checks) {
+      Caller caller;
+      try {
+        caller = permissions.orElseThrow().authenticate(token);
+      } catch (ApiException _) {
+        return false; // The token does not exist, or is not known here yet.
+      }
+      if (serviceId.isEmpty()) {
+        return caller.has(AgentPermissions.toReadNode(state.node().name()));
+      }
+      return Stream.concat(
+              state.service(serviceId).map(it -> it.service().name()).stream(),
+              checks.stream().map(it -> it.check().serviceName()))
+          .allMatch(name -> caller.has(AgentPermissions.toReadService(name)));
+    }
+
+    private List<Aliased> withoutAlias(List<LocalCheck> checks) {
+      return checks.stream()
+          .filter(check -> !FoldedName.same(check.id(), aliasId))
+          .map(check -> aliased(check.check()))
+          .toList();
+    }
+  }
+
+  private static Aliased aliased(Check check) {
+    return new Aliased(
+        check.id(),
+        check.name(),
+        CheckStatus.of(check.status()).orElse(CheckStatus.CRITICAL),
+        check.output());
+  }
+}

@@ -1,0 +1,452 @@
+package org.consulkv.registry.local;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.FoldedName;
+import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.CheckListener;
+import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.GraceOutput;
+import org.consulkv.registry.local.CatalogItem.OfCheck;
+import org.consulkv.registry.local.CatalogItem.OfNode;
+import org.consulkv.registry.local.CatalogItem.OfService;
+import org.consulkv.registry.local.SyncPlan.SyncStep;
+import org.consulkv.routing.acl.AgentTokens;
+import org.consulkv.server.discovery.catalog.CatalogView;
+import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Node;
+import org.jspecify.annotations.Nullable;
+
+/// The services and checks of this agent in memory, and which of them differ from the catalog. As
+/// there, ids are compared by their [FoldedName].
+///
+/// Threading: guarded by its own lock, which is not held while listeners run. [#check] reads
+/// without it.
+public final class LocalState implements CheckListener {
+  private volatile Node node;
+  private final Clock clock;
+  private final DeferredOutputs deferrals;
+  private final AgentTokens tokens;
+  private final LocalChangeNotifier changes = new LocalChangeNotifier();
+  private final NavigableMap<String, LocalService> services = new TreeMap<>(FoldedName.ORDER);
+  private final NavigableMap<String, LocalCheck> checks =
+      new ConcurrentSkipListMap<>(FoldedName.ORDER);
+  private final Map<String, Set<String>> checksOf = new TreeMap<>(FoldedName.ORDER);
+  private final Map<String, Long> criticalSinceNanos = new TreeMap<>(FoldedName.ORDER);
+
+  /// The checks that have had a result. The others may be critical, although nothing has failed.
+  private final Set<String> withResult = new TreeSet<>(FoldedName.ORDER);
+
+  private final UnsyncedItems unsynced = new UnsyncedItems();
+
+  /// @param node this agent's node, as it should be in the catalog
+  /// @param tokens with which the catalog is written
+  public LocalState(Node node, Clock clock, DeferredOutputs deferrals, AgentTokens tokens) {
+    this.node = node;
+    unsynced.add(new OfNode(node.name()));
+    this.clock = clock;
+    this.deferrals = deferrals;
+    this.tokens = tokens;
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  /// Replaces the node's data. Its name must stay the same.
+  public void node(Node newer) {
+    synchronized (this) {
+      if (!node.equals(newer)) {
+        node = newer;
+        unsynced.add(new OfNode(newer.name()));
+      }
+    }
+    changes.unsynced();
+  }
+
+  /// Notifies listeners of changes.
+  public LocalChangeNotifier changes() {
+    return changes;
+  }
+
+  public synchronized List<LocalService> services() {
+    return List.copyOf(services.values());
+  }
+
+  public synchronized Optional<LocalService> service(String id) {
+    return Optional.ofNullable(services.get(id));
+  }
+
+  public synchronized List<LocalCheck> checks() {
+    return List.copyOf(checks.values());
+  }
+
+  /// Takes no lock, because every TTL heartbeat calls it.
+  public Optional<LocalCheck> check(String id) {
+    return Optional.ofNullable(checks.get(id));
+  }
+
+  /// The checks of a service, or of the node for the empty id, in the order of their ids.
+  public synchronized List<LocalCheck> checksOf(String serviceId) {
+    List<LocalCheck> found = new ArrayList<>();
+    for (String id : idsOf(serviceId)) {
+      Optional.ofNullable(checks.get(id)).ifPresent(found::add);
+    }
+    return found;
+  }
+
+  /// The checks of a service and of the node that have had a result; empty if there is no such
+  /// service.
+  public synchronized Optional<List<Check>> results(String serviceId) {
+    if (!services.containsKey(serviceId)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Stream.concat(checksOf("").stream(), checksOf(serviceId).stream())
+            .filter(check -> check.definition() == null || withResult.contains(check.id()))
+            .map(LocalCheck::check)
+            .toList());
+  }
+
+  /// Records that the status with which a check is added is a result of an earlier process.
+  synchronized void resultRestored(String checkId) {
+    withResult.add(checkId);
+  }
+
+  private Set<String> idsOf(String serviceId) {
+    return checksOf.getOrDefault(serviceId, Set.of());
+  }
+
+  /// Adds a service or replaces its definition, and adds the given checks. Existing checks keep
+  /// their status.
+  ///
+  /// @param replacesChecks whether to remove the service's other checks
+  /// @return the ids of the removed checks
+  Set<String> put(LocalService service, List<LocalCheck> newChecks, boolean replacesChecks) {
+    Set<String> removed = new TreeSet<>(FoldedName.ORDER);
+    synchronized (this) {
+      LocalService old = services.put(service.id(), service);
+      if (old == null
+          || !old.service().equals(service.service())
+          || !old.token().equals(service.token())) {
+        unsynced.addChanged(new OfService(service.id()), old == null);
+      }
+      if (replacesChecks) {
+        removed.addAll(idsOf(service.id()));
+        newChecks.forEach(check -> removed.remove(check.id()));
+        removed.forEach(this::remove);
+      }
+      if (old != null && !old.service().name().equals(service.service().name())) {
+        rename(service);
+      }
+      newChecks.forEach(this::add);
+    }
+    changes.services(Set.of(service.id()));
+    changes.checksOf(service.id());
+    changes.unsynced();
+    return removed;
+  }
+
+  private void rename(LocalService service) {
+    for (String id : idsOf(service.id())) {
+      checks.computeIfPresent(id, (_, check) -> check.named(service.service().name()));
+      unsynced.add(new OfCheck(id));
+    }
+  }
+
+  /// Adds a check or replaces its definition. An existing check keeps its status.
+  ///
+  /// @return false if its service does not exist
+  boolean put(LocalCheck check) {
+    synchronized (this) {
+      if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
+        return false;
+      }
+      add(check.named(ownerOf(check))); // a saved check may have a former name of its service
+    }
+    changes.checksOf(check.serviceId());
+    changes.unsynced();
+    return true;
+  }
+
+  /// The name of a check's service; empty for a check of the node.
+  private String ownerOf(LocalCheck check) {
+    LocalService service = services.get(check.serviceId());
+    return service == null ? check.check().serviceName() : service.service().name();
+  }
+
+  private void add(LocalCheck given) {
+    LocalCheck old = checks.get(given.id());
+    LocalCheck check = old == null ? given : given.with(old.check().status(), old.check().output());
+    checks.put(check.id(), check);
+    if (old != null && !FoldedName.same(old.serviceId(), check.serviceId())) {
+      removeFromService(old);
+    }
+    checksOf
+        .computeIfAbsent(check.serviceId(), _ -> new TreeSet<>(FoldedName.ORDER))
+        .add(check.id());
+    CheckDefinition definition = check.definition();
+
+    if (definition != null
+        && definition.gracePeriod().isPositive()
+        && (old == null || !definition.equals(old.definition()))) {
+      // The time until the deregistration starts when the grace period ends.
+      criticalSinceNanos.put(check.id(), clock.nanos() + definition.gracePeriod().toNanos());
+    }
+    updateCriticalSince(check);
+    if (old == null || !old.check().equals(check.check()) || !old.token().equals(check.token())) {
+      unsynced.addChanged(new OfCheck(check.id()), old == null);
+    }
+  }
+
+  /// Removes a service with its checks.
+  ///
+  /// @return the ids of these checks; empty if there is no such service
+  Optional<Set<String>> removeService(String id) {
+    Set<String> removed;
+    synchronized (this) {
+      LocalService service = services.remove(id);
+      if (service == null) {
+        return Optional.empty();
+      }
+      removed = new TreeSet<>(idsOf(id));
+      for (String check : removed) {
+        remove(check);
+        unsynced.remove(new OfCheck(check)); // the catalog removes it with its service
+      }
+      unsynced.addRemoved(new OfService(id), service.service().name());
+    }
+    changes.services(Set.of(id));
+    changes.checksOf(id);
+    changes.unsynced();
+    return Optional.of(removed);
+  }
+
+  /// @return whether the check existed
+  boolean removeCheck(String id) {
+    LocalCheck check;
+    synchronized (this) {
+      check = checks.get(id);
+      if (check == null) {
+        return false;
+      }
+      remove(id);
+    }
+    changes.checksOf(check.serviceId());
+    changes.unsynced();
+    return true;
+  }
+
+  private void remove(String id) {
+    LocalCheck check = checks.remove(id);
+    if (check != null) {
+      removeFromService(check);
+      withResult.remove(id);
+      criticalSinceNanos.remove(id);
+      deferrals.cancel(id);
+      unsynced.addRemoved(new OfCheck(id), ownerOf(check));
+    }
+  }
+
+  private void removeFromService(LocalCheck check) {
+    Set<String> ids = idsOf(check.serviceId());
+    if (ids.contains(check.id()) && ids.remove(check.id()) && ids.isEmpty()) {
+      checksOf.remove(check.serviceId());
+    }
+  }
+
+  /// Updates the result of a check. A new status is written to the catalog at once, new output
+  /// alone after a delay. The result of a replaced definition is ignored.
+  @Override
+  public void report(CheckDefinition definition, CheckStatus status, String output) {
+    update(definition, status, output);
+  }
+
+  @Override
+  public void reportInGracePeriod(CheckDefinition definition, String output) {
+    update(definition, null, output);
+  }
+
+  /// @param status null to keep the status
+  @SuppressWarnings("ReferenceEquality") // an equal definition registered anew is another one
+  private void update(CheckDefinition definition, @Nullable CheckStatus status, String output) {
+    String id = definition.id();
+    String serviceId;
+    boolean deferred;
+    synchronized (this) {
+      LocalCheck old = checks.get(id);
+      if (old == null || old.definition() != definition) {
+        return;
+      }
+      if (status != null) {
+        withResult.add(id);
+      }
+      String newStatus = status == null ? old.check().status() : status.text();
+      boolean sameStatus = old.check().status().equals(newStatus);
+      if (sameStatus && old.check().output().equals(output)) {
+        return;
+      }
+      LocalCheck check = old.with(newStatus, output);
+      checks.put(id, check);
+      updateCriticalSince(check);
+      serviceId = check.serviceId();
+      // Servers delete no key because of a check in its grace period, so they must know of it.
+      boolean sameGrace = GraceOutput.matches(old.check().output()) == GraceOutput.matches(output);
+      // A check starts as critical without output, so its first failure is no change of status.
+      boolean firstReason = old.check().output().isEmpty() && !newStatus.equals(Check.PASSING);
+      deferred =
+          sameStatus && sameGrace && !firstReason && deferrals.defer(id, () -> outputDue(id));
+      if (!deferred) {
+        deferrals.cancel(id);
+        unsynced.add(new OfCheck(id));
+      }
+    }
+    changes.checksOf(serviceId);
+    if (!deferred) {
+      changes.unsynced();
+    }
+  }
+
+  private void outputDue(String id) {
+    synchronized (this) {
+      if (!deferrals.endDelay(id) || !checks.containsKey(id)) {
+        return;
+      }
+      unsynced.add(new OfCheck(id));
+    }
+    changes.unsynced();
+  }
+
+  private void updateCriticalSince(LocalCheck check) {
+    if (check.check().status().equals(CheckStatus.CRITICAL.text())) {
+      criticalSinceNanos.putIfAbsent(check.id(), clock.nanos());
+    } else {
+      criticalSinceNanos.remove(check.id());
+    }
+  }
+
+  /// Whether a critical check will deregister its service unless it recovers.
+  synchronized boolean awaitsDeregistration() {
+    return criticalSinceNanos.keySet().stream().map(checks::get).anyMatch(LocalState::deregisters);
+  }
+
+  private static boolean deregisters(@Nullable LocalCheck check) {
+    return check != null && check.deregisterAfter().isPositive() && !check.serviceId().isEmpty();
+  }
+
+  /// Starts the time of each critical check again, from its next run.
+  synchronized void restartCriticalTimes() {
+    long nowNanos = clock.nanos();
+    criticalSinceNanos.replaceAll((id, sinceNanos) -> {
+      long nextNanos =
+          nowNanos
+              + check(id).map(LocalCheck::definition).map(it -> it.interval().toNanos()).orElse(0L);
+      return nextNanos - sinceNanos > 0 ? nextNanos : sinceNanos; // a grace period may end later
+    });
+  }
+
+  /// The names of the services with a check that has been critical for too long, by their ids.
+  ///
+  /// @param overdue the time that must have passed since then
+  synchronized Map<String, String> servicesToDeregister(Duration overdue) {
+    Map<String, String> names = new TreeMap<>(FoldedName.ORDER);
+    long nowNanos = clock.nanos();
+    criticalSinceNanos.forEach((id, sinceNanos) -> {
+      LocalCheck check = checks.get(id);
+      if (check != null
+          && deregisters(check)
+          && Duration.ofNanos(nowNanos - sinceNanos)
+                  .minus(check.deregisterAfter())
+                  .compareTo(overdue)
+              > 0) {
+        names.put(check.serviceId(), ownerOf(check));
+      }
+    });
+    return names;
+  }
+
+  /// The changes that would update the catalog, as far as differences are known.
+  public synchronized List<SyncStep> steps() {
+    return unsynced.isEmpty() ? List.of() : plan().steps(this::idsOf);
+  }
+
+  /// Returns those of [#steps] that must be completed before the others; usually none.
+  public synchronized List<SyncStep> firstSteps() {
+    return unsynced.isEmpty() ? List.of() : plan().nodeFirst();
+  }
+
+  /// The token with which a check is written to the catalog, and with which it reads its target if
+  /// it is an alias. Empty if only the configuration defines the check and its service, without a
+  /// token: the agent then acts for its operator and not for a caller.
+  synchronized Optional<String> callerToken(LocalCheck check) {
+    LocalService service = services.get(check.serviceId());
+    boolean ofOperator =
+        check.origin() == Origin.LOCAL
+            && check.token().isEmpty()
+            && (service == null || service.token().isEmpty());
+    return ofOperator ? Optional.empty() : Optional.of(plan().token(check));
+  }
+
+  private SyncPlan plan() {
+    return new SyncPlan(node, services, checks, unsynced, tokens);
+  }
+
+  /// Records that a step is about to be sent.
+  ///
+  /// @return false if it must be left out, because one of its services or checks no longer needs a
+  ///   change. That has requested another round
+  public synchronized boolean beginSending(SyncStep step) {
+    if (step.covers().keySet().stream()
+        .anyMatch(item -> !(item instanceof OfNode) && unsynced.version(item) == null)) {
+      return false;
+    }
+    step.covers().keySet().forEach(unsynced::markSent);
+    return true;
+  }
+
+  /// Records that an earlier process may have written the present services and checks.
+  synchronized void markRestored() {
+    unsynced.markAllSent();
+  }
+
+  /// Marks the items of a step as synced, after the catalog was changed.
+  public synchronized void markSynced(SyncStep step) {
+    unsynced.markSynced(step);
+  }
+
+  /// Compares the local state with the catalog and records the differences. If a service allows it,
+  /// tags that were changed in the catalog are kept.
+  ///
+  /// The catalog may have another machine under this node's name. Then this agent registers itself,
+  /// but does not change the other machine's services and checks.
+  ///
+  /// @return whether to compare again after this agent was registered
+  public boolean compare(CatalogView found) {
+    boolean isOurs = found.node().filter(this::belongsToOther).isEmpty();
+    CatalogView catalog = isOurs ? found : new CatalogView(Optional.empty(), List.of(), List.of());
+    Set<String> takenTags;
+    synchronized (this) {
+      catalog.services().forEach(service -> unsynced.markSent(new OfService(service.id())));
+      catalog.checks().forEach(check -> unsynced.markSent(new OfCheck(check.id())));
+      takenTags = new CatalogDiff(node, services, checks, unsynced, deferrals).with(catalog);
+    }
+    changes.services(takenTags);
+    return !isOurs;
+  }
+
+  private boolean belongsToOther(Node found) {
+    return !found.id().isEmpty() && !Ascii.same(found.id(), node.id());
+  }
+}

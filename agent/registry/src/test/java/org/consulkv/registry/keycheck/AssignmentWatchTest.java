@@ -1,0 +1,57 @@
+package org.consulkv.registry.keycheck;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.server.keyvalue.keycheck.Assignment;
+import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
+import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
+import org.consulkv.testkit.time.SeededRandomSource;
+import org.consulkv.testkit.time.VirtualTime;
+import org.junit.jupiter.api.Test;
+
+class AssignmentWatchTest implements KeyCheckClient, AssignmentWatch.Listener {
+  private final VirtualTime time = new VirtualTime();
+  private int pages;
+  private int lists;
+
+  @Test
+  void asksForTheListAgainAfterItsListenerThrew() {
+    try (var watch = new AssignmentWatch(this, time, new SeededRandomSource(1), this)) {
+      watch.start();
+      time.advance(Duration.ofSeconds(1));
+    }
+
+    assertThat(lists).isOne();
+  }
+
+  @Override
+  public CompletableFuture<AssignmentPage> awaitAssigned(long digest, String from) {
+    return lists > 0
+        ? new CompletableFuture<>()
+        : CompletableFuture.completedFuture(new AssignmentPage(true, List.of(), "", 1));
+  }
+
+  @Override
+  public CompletableFuture<Void> report(List<CheckResult> results) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void page(List<Assignment> checks, boolean first) {
+    if (++pages == 1) {
+      throw new IllegalStateException("a bug");
+    }
+  }
+
+  @Override
+  public boolean complete() {
+    lists++;
+    return false;
+  }
+
+  @Override
+  public void restored() {}
+}

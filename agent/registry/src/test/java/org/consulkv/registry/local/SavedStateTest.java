@@ -1,0 +1,141 @@
+package org.consulkv.registry.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.consulkv.checks.CheckStatus;
+import org.consulkv.config.definition.Definitions;
+import org.consulkv.state.catalog.Check;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SavedStateTest {
+  @TempDir Path directory;
+
+  @Test
+  void restoresServicesAndChecks() {
+    SimulatedAgent before = agent();
+    before.service(
+        """
+        {"ID":"w1","Name":"web","Port":80,"Tags":["a"],"Meta":{"k":"v"},"Address":"10.0.0.1",
+         "Weights":{"Passing":3,"Warning":2},"EnableTagOverride":true,"Token":"secret",
+         "Check":{"HTTP":"http://x/","Interval":"10s","Header":{"A":["b"]}}}
+        """);
+    before.check("{\"ID\":\"disk\",\"Name\":\"disk\",\"TTL\":\"30s\",\"Notes\":\"n\"}");
+    SimulatedAgent after = restarted(Definitions.NONE);
+    assertThat(after.state.services()).isEqualTo(before.state.services());
+    assertThat(after.state.checks()).isEqualTo(before.state.checks());
+  }
+
+  @Test
+  void restoresNothingThatWasDeregistered() {
+    SimulatedAgent before = agent();
+    before.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"30s\"}}");
+    before.registrations.deregisterService("web");
+    SimulatedAgent after = restarted(Definitions.NONE);
+    assertThat(after.state.services()).isEmpty();
+    assertThat(after.state.checks()).isEmpty();
+  }
+
+  @Test
+  void savesOneFileForAllSpellingsOfAnId() {
+    SimulatedAgent before = agent();
+    before.service("{\"Name\":\"Web\",\"Check\":{\"TTL\":\"30s\"}}");
+    before.service("{\"Name\":\"WEB\",\"Check\":{\"TTL\":\"30s\"}}");
+    before.registrations.deregisterService("web");
+    SimulatedAgent after = restarted(Definitions.NONE);
+    assertThat(after.state.services()).isEmpty();
+    assertThat(after.state.checks()).isEmpty();
+  }
+
+  @Test
+  void restoresAValidHeartbeat() {
+    SimulatedAgent before = agent();
+    before.check("{\"ID\":\"ttl\",\"Name\":\"ttl\",\"TTL\":\"30s\"}");
+    before.registrations.heartbeat("ttl", CheckStatus.PASSING, "fine");
+    LocalCheck check = restarted(Definitions.NONE).state.check("ttl").orElseThrow();
+    assertThat(check.check().status()).isEqualTo("passing");
+    assertThat(check.check().output()).isEqualTo("fine");
+  }
+
+  @Test
+  void ignoresAnExpiredHeartbeat() {
+    SimulatedAgent before = agent();
+    before.check("{\"ID\":\"ttl\",\"Name\":\"ttl\",\"TTL\":\"30s\"}");
+    before.registrations.heartbeat("ttl", CheckStatus.PASSING, "fine");
+    SimulatedAgent after = agent();
+    after.time.advance(Duration.ofSeconds(31));
+    after.registrations.restore(Definitions.NONE, after.time);
+    assertThat(after.state.check("ttl").orElseThrow().check().status()).isEqualTo("critical");
+  }
+
+  @Test
+  void ignoresAHeartbeatFromTheFuture() {
+    SimulatedAgent before = agent();
+    before.check("{\"ID\":\"ttl\",\"Name\":\"ttl\",\"TTL\":\"30s\"}");
+    before.time.moveWallClock(Duration.ofDays(30));
+    before.registrations.heartbeat("ttl", CheckStatus.PASSING, "fine");
+    LocalCheck check = restarted(Definitions.NONE).state.check("ttl").orElseThrow();
+    assertThat(check.check().status()).isEqualTo("critical");
+  }
+
+  @Test
+  void restoresMaintenanceMode() {
+    agent().registrations.maintainNode(true, "new disks", "");
+    LocalCheck check =
+        restarted(Definitions.NONE).state.check(Check.NODE_MAINTENANCE).orElseThrow();
+    assertThat(check.check().notes()).isEqualTo("new disks");
+    assertThat(check.check().type()).isEqualTo("maintenance");
+  }
+
+  @Test
+  void prefersTheConfigurationToSavedServices() {
+    agent().service("{\"Name\":\"web\",\"Port\":1}");
+    var definitions =
+        new Definitions(
+            List.of(SimulatedAgent.serviceOf("{\"Name\":\"web\",\"Port\":2}")), List.of());
+    assertThat(restarted(definitions).state.service("web").orElseThrow().service().port())
+        .isEqualTo(2);
+    assertThat(restarted(Definitions.NONE).state.services()).isEmpty();
+  }
+
+  @Test
+  void ignoresFilesThatItCannotRead() throws IOException {
+    SimulatedAgent before = agent();
+    before.service("{\"Name\":\"web\"}");
+    before.service("{\"Name\":\"db\"}");
+    try (var files = Files.list(directory.resolve("services"))) {
+      Files.writeString(files.findFirst().orElseThrow(), "{\"Service\":");
+    }
+    assertThat(restarted(Definitions.NONE).state.services()).hasSize(1);
+  }
+
+  @Test
+  void ignoresAChangedServiceUnlessItHasNoChecksum() throws IOException {
+    agent().service("{\"Name\":\"web\",\"Port\":8080}");
+    Path file;
+    try (var files = Files.list(directory.resolve("services"))) {
+      file = files.findFirst().orElseThrow();
+    }
+    String changed = Files.readString(file).replace(":8080", ":8081");
+    Files.writeString(file, changed);
+    assertThat(restarted(Definitions.NONE).state.services()).isEmpty();
+    Files.writeString(file, changed.replaceFirst(",\"FileCRC32C\":\"\\w+\"", ""));
+    assertThat(restarted(Definitions.NONE).state.services()).hasSize(1);
+  }
+
+  private SimulatedAgent agent() {
+    return new SimulatedAgent(1, Duration.ZERO, Optional.of(directory));
+  }
+
+  private SimulatedAgent restarted(Definitions definitions) {
+    SimulatedAgent agent = agent();
+    agent.registrations.restore(definitions, agent.time);
+    return agent;
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.registry.local;
+
+import org.jspecify.annotations.NullMarked;

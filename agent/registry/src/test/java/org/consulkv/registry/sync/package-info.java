@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.registry.sync;
+
+import org.jspecify.annotations.NullMarked;

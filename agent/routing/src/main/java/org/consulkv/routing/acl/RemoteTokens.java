@@ -1,0 +1,307 @@
+package org.consulkv.routing.acl;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.consulkv.config.AclConfig;
+import org.consulkv.limits.cache.BoundedCache;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.router.RemoteOperation;
+import org.consulkv.routing.router.Reply;
+import org.consulkv.routing.router.RpcErrors;
+import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.error.UnverifiedTokenException;
+import org.consulkv.server.engine.gateway.ServerTokens;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.permission.Authorizer;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
+import org.consulkv.server.engine.permission.PortableRules;
+import org.consulkv.server.engine.permission.ResolvedToken;
+import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.server.security.acl.AclResolver;
+import org.consulkv.server.security.acl.ResolveToken;
+import org.consulkv.server.security.acl.ResolveToken.Resolution;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves tokens on a client agent by calling servers, and caches the answers for
+/// `acl.token_ttl`. While no server answers, `acl.down_policy` decides:
+///
+/// - `allow` permits everything, `deny` refuses every request.
+/// - `extend-cache` uses the last answer, however old; without one it refuses the request.
+/// - `async-cache` does the same, and also uses an old answer while a server is asked for a new
+///   one.
+///
+/// No answer is used after its token has expired.
+///
+/// Threading: thread-safe; the answers are guarded by its own lock.
+public final class RemoteTokens implements TokenSource {
+
+  /// It is not limited, because an agent that is refused applies its down policy.
+  public static final RemoteOperation<?, ?> OPERATION =
+      RemoteOperation.action(AclCalls.RESOLVE)
+          .internal()
+          .with(RemoteOperation.Trait.RESOLVES_TOKEN)
+          .within(Duration.ofSeconds(10))
+          .shortIf(found -> found.permissions().rules().size() < 100);
+
+  /// An answer can be used by the request that asked for it, whatever the TTL is.
+  private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
+
+  /// After no server answered, requests apply the down policy at once for this long.
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private static final int MOST_TOKENS = 10_000;
+
+  /// The memory of an entry without its rules.
+  private static final int ENTRY_BYTES = 256;
+
+  private final Function<String, CompletableFuture<Reply<Resolution>>> servers;
+  private final LongSupplier clock;
+  private final String downPolicy;
+  private final long ttlNanos;
+
+  private final BoundedCache<String, Known> known =
+      new BoundedCache<>(HeapShare.REMOTE_TOKENS::bytes, MOST_TOKENS);
+
+  /// A server's answer: the permissions of the token; empty if there is no such token.
+  ///
+  /// @param expiresInMillis from the time of the answer; 0 if the token does not expire
+  private record Answer(Optional<ResolvedToken> token, long expiresInMillis) {
+    Answer(Optional<ResolvedToken> token) {
+      this(token, 0);
+    }
+  }
+
+  private static final Answer ALLOWS_EVERYTHING =
+      new Answer(Optional.of(ResolvedToken.of(Authorizer.UNRESTRICTED)));
+  private static final Answer ALLOWS_NOTHING =
+      new Answer(Optional.of(ResolvedToken.of(PortableRules.NOTHING.compile())));
+
+  /// The cache entry of one secret.
+  private static final class Known {
+    /// The last answer; null before the first one.
+    private @Nullable Answer answer;
+
+    private long answeredNanos;
+
+    /// Whether the last call to a server failed, and when.
+    private boolean failed;
+
+    private long failedNanos;
+    private @Nullable CompletableFuture<Void> asking;
+
+    long memoryBytes() {
+      return answer == null
+          ? 0
+          : answer.token().map(it -> it.authorizer().memoryBytes()).orElse(0L);
+    }
+  }
+
+  public RemoteTokens(Cluster cluster, AclConfig config) {
+    this(
+        secret -> ask(cluster, secret),
+        cluster.router()::nanos,
+        config.downPolicy(),
+        config.tokenTtl());
+  }
+
+  /// @param clock monotonic nanoseconds
+  RemoteTokens(
+      Function<String, CompletableFuture<Reply<Resolution>>> servers,
+      LongSupplier clock,
+      String downPolicy,
+      Duration ttl) {
+    this.servers = servers;
+    this.clock = clock;
+    this.downPolicy = downPolicy;
+    ttlNanos = Math.max(SHORTEST_TTL.toNanos(), ttl.toNanos());
+  }
+
+  /// Creates the source of a sick server. It keeps answers only for a second, and has no down
+  /// policy.
+  public static ServerTokens.OtherServers forSickServer(Cluster cluster) {
+    return new RemoteTokens(
+        secret -> ask(cluster, secret), cluster.router()::nanos, "deny", SHORTEST_TTL)
+    .new RecentAnswers();
+  }
+
+  /// The server passes the barrier before it looks for the token, and need not do so again.
+  private static CompletableFuture<Reply<Resolution>> ask(Cluster cluster, String secret) {
+    return cluster.call(
+        new ResolveToken(), CallOptions.of(secret, QueryOptions.STALE).withoutHolding());
+  }
+
+  private final class RecentAnswers implements ServerTokens.OtherServers {
+    @Override
+    public CompletableFuture<Void> ask(String secret) {
+      return refresh(secret).orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    @Override
+    public Optional<ResolvedToken> recent(String secret) {
+      if (secret.length() > AclResolver.MAX_SECRET_LENGTH) {
+        throw new UnknownTokenException();
+      }
+      synchronized (RemoteTokens.this) {
+        Known token = lookUp(secret);
+        return Optional.ofNullable(token != null && isFresh(token) ? token.answer : null)
+            .map(answer -> answer.token().orElseThrow(UnknownTokenException::new));
+      }
+    }
+
+    @Override
+    public boolean areDown(String secret) {
+      synchronized (RemoteTokens.this) {
+        Known token = known.get(secret);
+        return token != null && isDown(token);
+      }
+    }
+  }
+
+  @Override
+  public ResolvedToken resolve(String secret) {
+    Answer answer;
+    synchronized (this) {
+      Known token = lookUp(secret);
+      if (token == null) {
+        throw new UnknownTokenException();
+      }
+      if (isFresh(token)) {
+        answer = token.answer;
+      } else if (isDown(token)) {
+        answer = withoutServers(token);
+      } else if (downPolicy.equals("async-cache")) {
+        answer = token.answer;
+      } else {
+        answer = null;
+      }
+    }
+    if (answer == null) {
+      throw new UnknownTokenException(); // so that a server is asked
+    }
+    if (downPolicy.equals("async-cache")) {
+      refreshIfOld(secret);
+    }
+    return answer.token().orElseThrow(UnknownTokenException::new);
+  }
+
+  /// Returns the entry of a secret, in which an expired token does not exist.
+  private @Nullable Known lookUp(String secret) {
+    Known token = known.get(secret);
+    if (token != null && isPastExpiry(token)) {
+      token.answer = new Answer(Optional.empty());
+    }
+    return token;
+  }
+
+  private boolean isPastExpiry(Known token) {
+    return token.answer != null
+        && token.answer.expiresInMillis() > 0
+        && Duration.ofNanos(clock.getAsLong() - token.answeredNanos).toMillis()
+            >= token.answer.expiresInMillis();
+  }
+
+  private boolean isFresh(Known token) {
+    return token.answer != null && clock.getAsLong() - token.answeredNanos < ttlNanos;
+  }
+
+  private boolean isDown(Known token) {
+    return token.failed && clock.getAsLong() - token.failedNanos < PAUSE.toNanos();
+  }
+
+  private Answer withoutServers(Known token) {
+    return switch (downPolicy) {
+      case "allow" -> ALLOWS_EVERYTHING;
+      case "deny" -> throw new UnverifiedTokenException();
+      default -> Optional.ofNullable(token.answer).orElseThrow(UnverifiedTokenException::new);
+    };
+  }
+
+  @Override
+  public CompletableFuture<Boolean> confirm(String secret) {
+    if (isConfirmed(secret)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return refresh(secret)
+        .map(asked -> asked.thenApply(_ -> isConfirmed(secret)))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+
+  private synchronized boolean isConfirmed(String secret) {
+    Known token = lookUp(secret);
+    return token != null
+        && token.answer != null
+        && token.answer.token().isPresent()
+        && isFresh(token);
+  }
+
+  private void refreshIfOld(String secret) {
+    synchronized (this) {
+      Known token = known.get(secret);
+      if (token == null || isFresh(token)) {
+        return;
+      }
+    }
+    var _ = refresh(secret);
+  }
+
+  @Override
+  public Optional<CompletableFuture<Void>> refresh(String secret) {
+    if (secret.length() > AclResolver.MAX_SECRET_LENGTH) {
+      return Optional.empty(); // anybody can send secrets, and each would be kept
+    }
+    Known token;
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    synchronized (this) {
+      token = known.computeIfAbsent(secret, ENTRY_BYTES, _ -> new Known());
+      if (isDown(token)) {
+        return Optional.empty();
+      }
+      if (token.asking != null) {
+        return Optional.of(token.asking);
+      }
+      token.asking = done;
+    }
+    AsyncErrors.whenDone(
+        servers.apply(secret),
+        (reply, failure) -> {
+          answered(secret, token, answerOf(reply, failure).orElse(null));
+          done.complete(null);
+        });
+    return Optional.of(done);
+  }
+
+  /// @param answer null if no server has answered
+  private synchronized void answered(String secret, Known token, @Nullable Answer answer) {
+    token.asking = null;
+    token.failed = answer == null;
+    if (answer == null) {
+      token.failedNanos = clock.getAsLong();
+    } else {
+      token.answer = answer;
+      token.answeredNanos = clock.getAsLong();
+    }
+    Known present = known.peek(secret);
+    if (present == null || present.equals(token)) { // otherwise a later question has replaced it
+      known.put(secret, token, ENTRY_BYTES + token.memoryBytes());
+    }
+  }
+
+  /// Empty if no server has answered.
+  private static Optional<Answer> answerOf(Reply<Resolution> reply, @Nullable Throwable failure) {
+    if (failure == null) {
+      var token = ResolvedToken.of(reply.value().permissions().compile(), reply.value().accessor());
+      return Optional.of(new Answer(Optional.of(token), reply.provenance().expiresInMillis()));
+    }
+    if (PermissionDeniedException.isDenial(AsyncErrors.cause(failure))) {
+      return Optional.of(new Answer(Optional.empty()));
+    }
+    // A policy that the server cannot read may be one that denies.
+    return Optional.of(ALLOWS_NOTHING).filter(_ -> RpcErrors.isReported(failure));
+  }
+}

@@ -1,0 +1,72 @@
+package org.consulkv.routing.router;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.server.engine.error.Overload;
+import org.consulkv.server.engine.gateway.Envelope;
+
+/// Runs the parts of calls whose time grows with the state or the request. They use at most half of
+/// the processors, and neither a network thread nor a thread of the log. Tasks must not block.
+/// Callers take turns. The first step of a call has a bounded wait ([#start]). Later steps are
+/// never refused, because a write may have been made; the limits on open calls bound their number.
+///
+/// Threading: thread-safe.
+public final class CallWorkers {
+  private static final int MAX_WAITING = 4096;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+  private static final Turns TURNS =
+      Turns.forWork(
+          Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
+          QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("long calls")));
+  private static final Executor SHARED = of(CallerId.SYSTEM);
+
+  private CallWorkers() {}
+
+  /// Runs the first step of a call in its caller's turn. The result fails with an [Overload] error
+  /// if the queue is full or the wait is too long; the step has not run then.
+  public static CompletableFuture<Void> start(CallerId caller, Runnable step) {
+    // A copy, because cancelling the call must not free the slot of a step that continues.
+    return TURNS
+        .run(caller, () -> CompletableFuture.runAsync(step, Thread::startVirtualThread))
+        .copy();
+  }
+
+  /// As [#start], for a step whose result comes later. Its turn ends when it returns.
+  public static <T> CompletableFuture<T> compose(
+      CallerId caller, Supplier<CompletableFuture<T>> step) {
+    var started = new AtomicReference<CompletableFuture<T>>();
+    return start(caller, () -> started.set(step.get())).thenCompose(_ -> started.get());
+  }
+
+  /// Returns the executor for the later steps of a caller's calls.
+  public static Executor of(CallerId caller) {
+    return TURNS.executor(caller, Thread::startVirtualThread);
+  }
+
+  /// Returns the executor for the calls of an agent whose token is not resolved yet.
+  public static Executor of(RpcPeer peer) {
+    return of(CallerId.ofAddress(peer.ip()));
+  }
+
+  /// Runs work that is not that of one caller, such as the wake-up of equal blocking queries.
+  public static void execute(Runnable task) {
+    SHARED.execute(task);
+  }
+
+  /// The envelope of the call that this thread handles.
+  public static Envelope envelope(String secret) {
+    return envelope(secret, RpcPeer.current());
+  }
+
+  /// The envelope of a call, which continues on these threads after a wait.
+  public static Envelope envelope(String secret, RpcPeer peer) {
+    return Envelope.of(secret, peer, of(peer));
+  }
+}

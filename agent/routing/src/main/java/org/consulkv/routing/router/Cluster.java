@@ -1,0 +1,346 @@
+package org.consulkv.routing.router;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.ports.rpc.RpcPeer;
+import org.consulkv.routing.router.OperationsCodec.Fence;
+import org.consulkv.routing.router.OperationsCodec.OperationCall;
+import org.consulkv.routing.router.OperationsCodec.OperationReply;
+import org.consulkv.routing.router.RemoteOperation.Trait;
+import org.consulkv.server.Server;
+import org.consulkv.server.discovery.fence.LeaderFences;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+import org.consulkv.server.engine.error.UnknownTokenException;
+import org.consulkv.server.engine.error.UnusableStateException;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.operation.Action;
+import org.consulkv.server.engine.operation.Operation;
+import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.operation.RemoteReader;
+import org.consulkv.server.engine.view.Provenance;
+import org.consulkv.state.Indexed;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the operations that an agent starts by itself, with the same call on a leader, a follower
+/// and a client agent. An operation runs through the local gateway if it may run here, and is sent
+/// otherwise:
+///
+/// | operation | client agent | server |
+/// | --- | --- | --- |
+/// | for another datacenter | any server | any server of that datacenter |
+/// | a write | any server | here on the leader, otherwise the leader |
+/// | a query | any server | here, or another server while this one is degraded |
+///
+/// A [RemoteOperation] declares the exceptions. `FencedWriter` orders the writes of an agent.
+///
+/// A server routes the operations that it receives in the same way, except that it refuses a query
+/// while it is degraded: the calling agent then tries the next server.
+///
+/// Futures fail with the [ApiException] that the operation has caused, wherever it ran.
+/// [RpcErrors#isOutage] recognizes those that mean that no server could answer.
+///
+/// Threading: thread-safe. Futures complete on threads that must not be blocked. Cancelling one
+/// ends the wait of a blocking query; cancelling a future that depends on it does not.
+public final class Cluster {
+  private static final Fence NO_FENCE = new Fence("", LeaderFences.NONE);
+
+  private final Router router;
+  private final Function<RpcPeer, Executor> workers;
+
+  /// Null on a client agent.
+  private final @Nullable OperationHandler handler;
+
+  private final Map<Class<?>, RemoteOperation<?, ?>> declarations = new ConcurrentHashMap<>();
+  private volatile Observer observer = (_, _, _, _) -> {};
+
+  /// Learns from each reply to this agent's operations which state the servers have.
+  public interface Observer {
+    /// Called before the operation's future completes, on a thread that must not be blocked.
+    ///
+    /// @param datacenter empty for this one
+    /// @param isRevoked whether the token does not exist in that state
+    void replied(String datacenter, String token, Provenance provenance, boolean isRevoked);
+  }
+
+  /// One execution of an operation.
+  record Call<O extends Operation, R extends @Nullable Object>(
+      RemoteOperation<O, R> declared, O operation, CallOptions options, Origin origin) {}
+
+  /// @param server empty on a client agent
+  /// @param methods those that client agents may call
+  /// @param workers returns the threads for the long steps of a caller's operations
+  public Cluster(
+      Router router,
+      Optional<Server> server,
+      RpcMethods methods,
+      Function<RpcPeer, Executor> workers) {
+    this.router = router;
+    this.workers = workers;
+    handler =
+        server.map(it -> new OperationHandler(it, methods, router.timers(), workers)).orElse(null);
+  }
+
+  /// Lets this agent send these operations. A server also runs them for other agents.
+  public void add(List<RemoteOperation<?, ?>> operations) {
+    operations.forEach(this::add);
+  }
+
+  private <O extends Operation, R extends @Nullable Object> void add(
+      RemoteOperation<O, R> declared) {
+    declarations.put(declared.method().request().type(), declared);
+    if (handler != null) {
+      handler.add(declared, call -> route(handler, call));
+    }
+  }
+
+  public void observe(Observer only) {
+    observer = only;
+  }
+
+  public Router router() {
+    return router;
+  }
+
+  /// Runs an action in this datacenter.
+  public <R extends @Nullable Object> CompletableFuture<R> execute(Action<R> action, String token) {
+    return execute(action, CallOptions.of(token));
+  }
+
+  public <R extends @Nullable Object> CompletableFuture<R> execute(
+      Action<R> action, CallOptions options) {
+    CompletableFuture<Reply<R>> reply = call(action, options);
+    return AsyncErrors.cancelling(reply, reply.thenApply(Reply::value));
+  }
+
+  /// Runs a read, at once or as a blocking query.
+  public <T> CompletableFuture<Indexed<T>> read(Read<T> read, CallOptions options) {
+    CompletableFuture<Reply<T>> reply = call(read, options);
+    return AsyncErrors.cancelling(
+        reply, reply.thenApply(it -> new Indexed<>(it.index(), it.value())));
+  }
+
+  /// For the parts of a server that read from another datacenter.
+  public RemoteReader readerOf(String datacenter) {
+    return new RemoteReader() {
+      @Override
+      public <T> CompletableFuture<Indexed<T>> read(
+          Read<T> read, String token, QueryOptions options) {
+        return Cluster.this.read(read, CallOptions.of(token, options).in(datacenter));
+      }
+    };
+  }
+
+  /// Runs any operation.
+  ///
+  /// @param <R> must be the type of its result
+  public <R extends @Nullable Object> CompletableFuture<Reply<R>> call(
+      Operation operation, CallOptions options) {
+    return call(operation, options, NO_FENCE);
+  }
+
+  <R extends @Nullable Object> CompletableFuture<Reply<R>> call(
+      Operation operation, CallOptions options, Fence fence) {
+    var result = new CompletableFuture<Reply<R>>();
+    String datacenter = isRemote(options) ? options.datacenter() : "";
+    AsyncErrors.whenDone(
+        AsyncErrors.<Reply<R>>attempt(
+                () -> start(declarationOf(operation), operation, options, fence, result))
+            .whenComplete((reply, failure) -> {
+              if (failure == null) {
+                observer.replied(datacenter, options.token(), reply.provenance(), false);
+              } else if (AsyncErrors.cause(failure) instanceof RemoteFailure.Revoked revoked) {
+                observer.replied(datacenter, options.token(), revoked.provenance, true);
+              } else if (AsyncErrors.cause(failure) instanceof RemoteFailure.Denied denied) {
+                observer.replied(datacenter, options.token(), denied.provenance, false);
+              }
+            }),
+        (reply, failure) -> {
+          if (failure == null) {
+            result.complete(reply);
+          } else {
+            Throwable cause = AsyncErrors.cause(failure);
+            result.completeExceptionally(
+                cause instanceof RemoteFailure.Revoked ? new UnknownTokenException() : cause);
+          }
+        });
+    return result;
+  }
+
+  /// @throws IllegalArgumentException if the operation was not [added][#add]
+  @SuppressWarnings("unchecked") // the factories of declarations match operations with results
+  public <R extends @Nullable Object> RemoteOperation<Operation, R> declarationOf(
+      Operation operation) {
+    RemoteOperation<?, ?> declared = declarations.get(operation.getClass());
+    if (declared == null) {
+      throw new IllegalArgumentException("no remote operation: " + operation.getClass());
+    }
+    return (RemoteOperation<Operation, R>) declared;
+  }
+
+  /// The declaration with this method name, if there is one.
+  public Optional<RemoteOperation<?, ?>> declarationOf(String method) {
+    return declarations.values().stream().filter(it -> it.method().name().equals(method)).findAny();
+  }
+
+  private boolean isRemote(CallOptions options) {
+    return !options.datacenter().isEmpty() && router.isRemote(options.datacenter());
+  }
+
+  private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> start(
+      RemoteOperation<O, R> declared,
+      O operation,
+      CallOptions options,
+      Fence fence,
+      CompletableFuture<?> result) {
+    boolean isServer = handler != null && declared.has(Trait.TRUSTS_SERVERS) && !isRemote(options);
+    var call =
+        new Call<>(
+            declared,
+            operation,
+            isRemote(options) ? options : options.in(""),
+            new Origin(RpcPeer.SELF, false, isServer, fence, result));
+    if (handler == null || declared.has(Trait.RESOLVES_TOKEN)) {
+      return toServer(call);
+    }
+    return isRemote(options) ? toDatacenter(call) : route(handler, call);
+  }
+
+  /// Decides on a server where an operation runs, whichever agent has started it.
+  private <O extends Operation, R extends @Nullable Object> CompletableFuture<Reply<R>> route(
+      OperationHandler here, Call<O, R> call) {
+    return here.admit(
+        call,
+        trail -> {
+          if (isRemote(call.options())) {
+            return toDatacenter(call);
+          }
+          Supplier<CompletableFuture<Reply<R>>> local = () -> here.run(call, trail);
+          if (call.operation().placement() == Placement.LEADER && !router.leads()) {
+            return toLeader(call, local);
+          }
+          return local
+              .get()
+              .exceptionallyCompose(failure -> {
+                if (UnusableStateException.caused(failure)) {
+                  return call.origin().isSelf()
+                      ? toServer(call)
+                      : CompletableFuture.failedFuture(failure);
+                }
+                return call.declared().has(Trait.MAY_NEED_LEADER) && LogErrors.isNoLeader(failure)
+                    ? toLeader(call, local)
+                    : CompletableFuture.failedFuture(failure);
+              });
+        });
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toServer(Call<?, R> call) {
+    return received(call, router.toServer(encode(call, call.options(), false)));
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toDatacenter(Call<?, R> call) {
+    String datacenter = call.options().datacenter();
+    if (!router.knows(datacenter)) {
+      throw new OutageException.UnknownDatacenter();
+    }
+    call.origin().beginWait(call.operation().isQuery());
+    return received(
+        call, router.toDatacenter(datacenter, encode(call, call.options().in(""), false)));
+  }
+
+  /// @param local runs instead if this server becomes the leader
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> toLeader(
+      Call<?, R> call, Supplier<CompletableFuture<Reply<R>>> local) {
+    if (call.origin().isForwarded()) {
+      throw new ApiException(ErrorKind.NO_LEADER, "not the leader");
+    }
+    return call.origin()
+        .cancels(router.toLeader(encode(call, call.options(), true)))
+        .thenCompose(
+            answer -> answer.map(bytes -> decode(call.declared(), bytes)).orElseGet(local));
+  }
+
+  private <O extends Operation> RoutedCall encode(
+      Call<O, ?> call, CallOptions options, boolean isForwarded) {
+    RemoteOperation<O, ?> declared = call.declared();
+    Bytes operation = declared.method().encodeRequest(call.operation());
+    Bytes request =
+        OperationHandler.FRAME.encodeRequest(
+            new OperationCall(
+                options, operation, isForwarded, call.origin().isServer(), call.origin().fence()));
+    if (request.length() > declared.maxRequestBytes) {
+      throw new ApiException(ErrorKind.TOO_LARGE, "the request is too long for a call to a server");
+    }
+    boolean isQuery = call.operation().isQuery();
+    // An action may wait for another datacenter.
+    boolean isPrompt =
+        (call.operation() instanceof Read<?> || declared.has(Trait.PROMPT))
+            && !options.query().blocks();
+    var routed =
+        new RoutedCall(
+            declared.method().name(),
+            request,
+            isQuery || declared.has(Trait.IDEMPOTENT),
+            declared.timeout.plusNanos(options.query().waitNanos()),
+            router.nanos(),
+            _ -> isPrompt);
+    return options.holds() ? routed : routed.withoutWaiting();
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> received(
+      Call<?, R> call, CompletableFuture<Bytes> answer) {
+    return call.origin().cancels(answer).thenCompose(bytes -> decode(call.declared(), bytes));
+  }
+
+  /// A long reply counts as input until its callbacks have run, because the replies to many calls
+  /// can arrive faster than they are decoded.
+  private <R extends @Nullable Object> CompletableFuture<Reply<R>> decode(
+      RemoteOperation<?, R> declared, Bytes answer) {
+    Executor worker = workers.apply(RpcPeer.SELF);
+    if (answer.length() <= MemoryBudget.SMALL_BYTES) {
+      Reply<R> reply = reply(declared, answer);
+      return declared.isShort.test(reply.value())
+          ? CompletableFuture.completedFuture(reply)
+          : CompletableFuture.supplyAsync(() -> reply, worker);
+    }
+    MemoryBudget.Transfer memory = MemoryBudget.INPUT.begin(() -> {});
+    if (!memory.reserve(answer.length())) {
+      throw new ApiException(ErrorKind.TOO_LARGE, "too many long replies are arriving");
+    }
+    var decoded = new CompletableFuture<Reply<R>>();
+    worker.execute(() -> {
+      try {
+        var _ = decoded.completeAsync(() -> reply(declared, answer), Runnable::run);
+      } finally {
+        memory.end();
+      }
+    });
+    return decoded;
+  }
+
+  private static <R extends @Nullable Object> Reply<R> reply(
+      RemoteOperation<?, R> declared, Bytes answer) {
+    OperationReply reply = OperationHandler.FRAME.decodeResponse(answer);
+    if (reply.failure().isPresent()) {
+      throw RemoteFailure.toException(reply.failure().get(), reply.provenance());
+    }
+    return new Reply<>(
+        declared.method().decodeResponse(reply.result()),
+        reply.index(),
+        reply.filtered(),
+        reply.provenance(),
+        answer.length());
+  }
+}

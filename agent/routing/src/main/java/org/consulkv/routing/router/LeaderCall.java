@@ -1,0 +1,49 @@
+package org.consulkv.routing.router;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.error.LogErrors;
+
+/// A call to the leader, which is retried while there is none.
+final class LeaderCall extends RetryingCall<Optional<Bytes>> {
+  LeaderCall(Router router, RoutedCall routedCall) {
+    super(router, routedCall);
+  }
+
+  @Override
+  void attempt() {
+    if (router.leads()) {
+      leaveWaitingPlace();
+      result.complete(Optional.empty());
+      return;
+    }
+    Optional<InetSocketAddress> leader = router.leadership().leader();
+    if (leader.isEmpty()) {
+      retryOrFail(LogErrors.NO_LEADER, ErrorKind.NO_LEADER, null);
+      return;
+    }
+    send(
+        router
+            .rpc()
+            .call(leader.get(), routedCall.method(), routedCall.request(), routedCall.maxWait()));
+  }
+
+  @Override
+  Duration pause(int attempt) {
+    return router.leaderPause();
+  }
+
+  @Override
+  void complete(Bytes answer) {
+    result.complete(Optional.of(answer));
+  }
+
+  @Override
+  void attemptFailed(RpcException failure) {
+    retryOrFail(LogErrors.NO_LEADER, ErrorKind.NO_LEADER, failure);
+  }
+}

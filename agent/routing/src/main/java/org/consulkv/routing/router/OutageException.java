@@ -1,0 +1,21 @@
+package org.consulkv.routing.router;
+
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
+
+/// Fails a call because no server could answer it, and not because one has refused it.
+
+sealed class OutageException extends ApiException {
+  OutageException(ErrorKind kind, String message, @Nullable Throwable cause) {
+    super(kind, message);
+    initCause(cause);
+  }
+
+  /// The server knows no datacenter of that name, as opposed to one whose servers do not answer.
+  static final class UnknownDatacenter extends OutageException {
+    UnknownDatacenter() {
+      super(ErrorKind.REFUSED, Router.NO_PATH, null);
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package org.consulkv.routing.router;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
+
+/// A call to another agent that is retried while no server can answer, up to `rpc_hold_timeout`.
+///
+/// Threading: one attempt at a time; attempts run on threads of the network and of timers.
+abstract class RetryingCall<T> {
+  final Router router;
+  final RoutedCall routedCall;
+  final CompletableFuture<T> result = new CompletableFuture<>();
+  private int attempts;
+
+  /// The caller whose waiting place this call holds; null if it has none.
+  private @Nullable CallerId waitingAs;
+
+  private volatile @Nullable CompletableFuture<Bytes> call;
+
+  RetryingCall(Router router, RoutedCall routedCall) {
+    this.router = router;
+    this.routedCall = routedCall;
+  }
+
+  CompletableFuture<T> start() {
+    attempt();
+    if (!result.isDone()) {
+      var _ =
+          result.whenComplete((_, _) -> {
+            CompletableFuture<Bytes> open = call;
+            if (open != null) {
+              open.cancel(false);
+            }
+          });
+    }
+    return result;
+  }
+
+  /// Starts one attempt.
+  abstract void attempt();
+
+  /// The mean pause before the next attempt.
+  ///
+  /// @param attempt the failed attempt, counted from 0
+  Duration pause(int attempt) {
+    return router.backoff(attempt);
+  }
+
+  /// Whether it calls another datacenter.
+  boolean isRemote() {
+    return false;
+  }
+
+  /// Handles the answer.
+  abstract void complete(Bytes answer);
+
+  /// Handles a failure after which the call can be repeated safely.
+  abstract void attemptFailed(RpcException failure);
+
+  void send(CompletableFuture<Bytes> sent) {
+    call = sent;
+    if (result.isDone()) {
+      sent.cancel(false);
+    }
+    var _ =
+        sent.whenComplete((answer, failure) -> {
+          call = null;
+          if (result.isDone()) {
+            leaveWaitingPlace();
+          } else if (failure == null) {
+            leaveWaitingPlace();
+            complete(answer);
+          } else {
+            handleFailure(failure);
+          }
+        });
+  }
+
+  private void handleFailure(Throwable failure) {
+    RpcException rpcFailure = toRpcException(failure);
+    switch (rpcFailure.reason()) {
+      case REFUSED -> {
+        leaveWaitingPlace();
+        result.completeExceptionally(
+            new ApiException(ErrorKind.REFUSED, text(rpcFailure), rpcFailure));
+      }
+      case UNREACHABLE, NO_LEADER -> attemptFailed(rpcFailure);
+      case LOST -> {
+        if (routedCall.repeatable()) {
+          attemptFailed(rpcFailure);
+        } else {
+          fail(
+              ErrorKind.UNKNOWN_OUTCOME,
+              "rpc error: the answer was lost, the change may have been made: " + text(rpcFailure),
+              rpcFailure);
+        }
+      }
+    }
+  }
+
+  static String text(Throwable rpcFailure) {
+    return String.valueOf(rpcFailure.getMessage());
+  }
+
+  static RpcException toRpcException(Throwable failure) {
+    Throwable cause = AsyncErrors.cause(failure);
+    return cause instanceof RpcException known
+        ? known
+        : new RpcException(Reason.LOST, "the call failed: " + cause, cause);
+  }
+
+  /// Retries after a pause, or fails if the time is up.
+  void retryOrFail(String message, ErrorKind kind, @Nullable Throwable cause) {
+    if (waitingAs == null) {
+      CallerId caller = routedCall.caller().get();
+      if (!router.waitingPlaces(isRemote()).tryReserve(caller, 1)) {
+        fail(ErrorKind.OVERLOADED, "too many requests are held already; try again later", cause);
+        return;
+      }
+      waitingAs = caller;
+    }
+    boolean scheduled =
+        router.retryAfterPause(
+            pause(attempts++),
+            routedCall.sinceNanos(),
+            () -> {
+              if (result.isDone()) {
+                leaveWaitingPlace();
+              } else {
+                attempt();
+              }
+            });
+    if (!scheduled) {
+      fail(kind, message, cause);
+    }
+  }
+
+  private void fail(ErrorKind kind, String message, @Nullable Throwable cause) {
+    leaveWaitingPlace();
+    result.completeExceptionally(new OutageException(kind, message, cause));
+  }
+
+  void leaveWaitingPlace() {
+    if (waitingAs != null) {
+      router.waitingPlaces(isRemote()).release(waitingAs, 1);
+      waitingAs = null;
+    }
+  }
+}

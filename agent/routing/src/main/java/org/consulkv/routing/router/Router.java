@@ -1,0 +1,337 @@
+package org.consulkv.routing.router;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.time.Durations;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.membership.ServerDirectory;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.server.engine.log.LeaderRetryPause;
+import org.consulkv.telemetry.metrics.Metrics.Counter;
+
+/// Sends requests to the leader, to any server of this datacenter, and to other datacenters. While
+/// no server can answer, requests wait and are retried up to `rpc_hold_timeout`.
+///
+/// Threading: thread-safe. Futures complete on threads of the network and of timers, which must not
+/// be blocked. Cancelling a future cancels the call.
+public final class Router implements AutoCloseable {
+  static final String NO_PATH = "No path to datacenter";
+
+  /// Longer than the pauses between the calls that every agent makes in an outage.
+  private static final Duration UNREACHABLE_FOR = Duration.ofSeconds(25);
+
+  private final RpcClient rpc;
+  private final ServerDirectory directory;
+  private final Leadership leadership;
+  private final RouterConfig config;
+  private final Clock clock;
+  private final Timers timers;
+  private final RandomSource randomSource;
+  private final RpcRateLimiter rateLimiter;
+  private final Counter remoteCalls;
+
+  private final Map<String, ServerSelector> selectors = new ConcurrentHashMap<>();
+  private final Account waiting;
+
+  /// Counted separately, so that requests for a datacenter that is down cannot exhaust the limit
+  /// for local ones.
+  private final Account waitingForRemote;
+
+  private final AtomicLong writes = new AtomicLong();
+  private volatile long unreachableUntilNanos;
+  private Scheduled nextRebalance;
+  private boolean closed;
+
+  /// @param rateLimiter counts and limits calls to any server
+  /// @param remoteCalls counts calls to other datacenters
+  public Router(
+      RpcClient rpc,
+      ServerDirectory directory,
+      Leadership leadership,
+      RouterConfig config,
+      Clock clock,
+      Timers timers,
+      RandomSource randomSource,
+      RpcRateLimiter rateLimiter,
+      Counter remoteCalls) {
+    this.rpc = rpc;
+    this.directory = directory;
+    this.leadership = leadership;
+    this.config = config;
+    this.clock = clock;
+    unreachableUntilNanos = clock.nanos();
+    this.timers = timers;
+    this.randomSource = randomSource;
+    this.rateLimiter = rateLimiter;
+    this.remoteCalls = remoteCalls;
+    waiting = Account.ofSlots(config.maxWaiting());
+    waitingForRemote = Account.ofSlots(config.maxWaiting());
+    nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
+  }
+
+  /// Calls the leader.
+  ///
+  /// @return its answer; empty if this agent is the leader and must handle the request itself
+  public CompletableFuture<Optional<Bytes>> toLeader(RoutedCall routedCall) {
+    return new LeaderCall(this, routedCall).start();
+  }
+
+  /// Calls any server of this datacenter.
+  public CompletableFuture<Bytes> toServer(RoutedCall routedCall) {
+    return toDatacenter(config.datacenter(), routedCall);
+  }
+
+  /// Calls the leader as [#toLeader] does, or any server of a datacenter.
+  public CompletableFuture<Optional<Bytes>> send(Destination to, RoutedCall routedCall) {
+    if (to instanceof Destination.Datacenter(String datacenter)) {
+      CompletableFuture<Bytes> answer = toDatacenter(datacenter, routedCall);
+      return AsyncErrors.cancelling(answer, answer.thenApply(Optional::of));
+    }
+    return toLeader(routedCall);
+  }
+
+  /// False from a call that has reached no server of this datacenter until one that does, but for
+  /// at most 25 s. A server without a leader counts as reached.
+  public boolean serversInReach() {
+    return clock.nanos() - unreachableUntilNanos >= 0;
+  }
+
+  void reportReach(boolean reached) {
+    if (!reached) {
+      unreachableUntilNanos = clock.nanos() + UNREACHABLE_FOR.toNanos();
+    } else if (!serversInReach()) {
+      unreachableUntilNanos = clock.nanos();
+    }
+  }
+
+  /// The number of writes that servers of this datacenter have answered. A view that was confirmed
+  /// before the last one may lack it.
+  public long writes() {
+    return writes.get();
+  }
+
+  /// Counts a call that is not repeatable.
+  void countWrite() {
+    writes.incrementAndGet();
+  }
+
+  /// Calls any server of a datacenter.
+  public CompletableFuture<Bytes> toDatacenter(String datacenter, RoutedCall routedCall) {
+    return rateLimiter.call(() -> new ServerCall(this, datacenter, routedCall).start());
+  }
+
+  /// Whether this agent is the leader.
+  public boolean leads() {
+    return leadership.leads();
+  }
+
+  /// Whether this agent knows servers of a datacenter.
+  public boolean knows(String datacenter) {
+    return !directory.servers(datacenter).isEmpty();
+  }
+
+  /// The current time, for [RoutedCall#sinceNanos].
+  public long nanos() {
+    return clock.nanos();
+  }
+
+  public Timers timers() {
+    return timers;
+  }
+
+  /// Sends and receives bodies of any length. Blocks, also while no server can answer.
+  ///
+  /// @param destination the receiver
+  /// @throws org.consulkv.server.engine.error.ApiException if no server can answer
+  public InputStream exchange(Destination destination, String method, InputStream request)
+      throws IOException {
+    return rateLimiter.exchange(() -> new StreamingCall(this).send(destination, method, request));
+  }
+
+  /// The receiver of a request.
+  public sealed interface Destination {
+    /// The leader of this datacenter, if it is another agent.
+    record Leader() implements Destination {}
+
+    /// Any server of a datacenter.
+    record Datacenter(String datacenter) implements Destination {}
+  }
+
+  RpcClient rpc() {
+    return rpc;
+  }
+
+  /// The client for one call to a server of a datacenter.
+  RpcClient rpc(String datacenter) {
+    if (datacenter.equals(config.datacenter())) {
+      return rpc;
+    }
+    remoteCalls.add(1);
+    return rpc.in(datacenter);
+  }
+
+  Leadership leadership() {
+    return leadership;
+  }
+
+  ServerSelector selector(String datacenter) {
+    return selectors.computeIfAbsent(
+        datacenter, dc -> new ServerSelector(() -> directory.servers(dc), randomSource));
+  }
+
+  /// Holds a request that failed because there is no leader, and runs the step after a pause.
+  ///
+  /// @return false if `rpc_hold_timeout` has passed, or too many requests are waiting
+  public boolean hold(CallerId caller, long sinceNanos, Runnable step) {
+    if (!waiting.tryReserve(caller, 1)) {
+      return false;
+    }
+    boolean scheduled =
+        retryAfterPause(
+            leaderPause(),
+            sinceNanos,
+            () -> {
+              waiting.release(caller, 1);
+              step.run();
+            });
+    if (!scheduled) {
+      waiting.release(caller, 1);
+    }
+    return scheduled;
+  }
+
+  /// Any server of this datacenter.
+  public Destination anyServer() {
+    return new Destination.Datacenter(config.datacenter());
+  }
+
+  /// The places of the requests that wait for this datacenter, or for all others.
+  Account waitingPlaces(boolean remote) {
+    return remote ? waitingForRemote : waiting;
+  }
+
+  /// Whether this is the name of another datacenter.
+  public boolean isRemote(String datacenter) {
+    return !datacenter.equals(config.datacenter());
+  }
+
+  /// The pause of a server that waits for a leader.
+  Duration leaderPause() {
+    return LeaderRetryPause.of((int) waiting.usedBytes());
+  }
+
+  /// The pause of an agent that waits for a server. It grows with each attempt and with the
+  /// cluster, because thousands of agents may be waiting.
+  Duration backoff(int attempts) {
+    return config.pause(attempts);
+  }
+
+  /// Runs the step after 50 to 150 % of the pause.
+  ///
+  /// @return false if `rpc_hold_timeout` has passed
+  boolean retryAfterPause(Duration mean, long sinceNanos, Runnable step) {
+    long leftNanos = config.holdTimeout().toNanos() - (clock.nanos() - sinceNanos);
+    if (leftNanos <= 0) {
+      return false;
+    }
+    long delay = Math.min(leftNanos, randomSource.around(mean).toNanos());
+    timers.after(Duration.ofNanos(delay), step);
+    return true;
+  }
+
+  private void shuffleServers() {
+    List.copyOf(selectors.values()).forEach(ServerSelector::shuffle);
+    synchronized (this) {
+      if (!closed) {
+        nextRebalance = timers.after(rebalancePause(), this::shuffleServers);
+      }
+    }
+  }
+
+  private Duration rebalancePause() {
+    long minNanos = config.shuffleInterval().toNanos();
+    return Duration.ofNanos(minNanos + randomSource.below(Math.max(1, minNanos / 2)));
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    nextRebalance.cancel();
+  }
+
+  /// The leader that is known to this agent; it may be outdated.
+  ///
+  /// Threading: thread-safe, and cheap enough for every request.
+  public interface Leadership {
+    /// Whether this agent is the leader.
+    boolean leads();
+
+    /// The leader's address, if another agent is the leader and its address is known.
+    Optional<InetSocketAddress> leader();
+
+    /// For a client agent.
+    Leadership NONE =
+        new Leadership() {
+          @Override
+          public boolean leads() {
+            return false;
+          }
+
+          @Override
+          public Optional<InetSocketAddress> leader() {
+            return Optional.empty();
+          }
+        };
+  }
+
+  /// Settings of a router.
+  ///
+  /// @param datacenter this agent's own
+  /// @param holdTimeout `performance.rpc_hold_timeout`: how long a request waits for a server that
+  ///   can answer
+  /// @param shuffleInterval the minimum time between two changes of the order of servers; up to
+  ///   half of it is added
+  /// @param maxWaiting the maximum number of waiting requests for this datacenter, and again for
+  ///   all others; further ones fail at once
+  /// @param agents the number of agents in this datacenter
+  public record RouterConfig(
+      String datacenter,
+      Duration holdTimeout,
+      Duration shuffleInterval,
+      int maxWaiting,
+      IntSupplier agents) {
+    private static final Backoff BACKOFF =
+        Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(320));
+    private static final int AGENTS_PER_FACTOR = 500;
+
+    /// Leaves room for several attempts within the default `rpc_hold_timeout`.
+    private static final int MAX_FACTOR = 8;
+
+    public static RouterConfig of(String datacenter, Duration holdTimeout, IntSupplier agents) {
+      return new RouterConfig(datacenter, holdTimeout, Duration.ofMinutes(2), 8192, agents);
+    }
+
+    /// The approximate pause after this number of attempts.
+    Duration pause(int tries) {
+      long factor = Math.clamp(agents.getAsInt() / AGENTS_PER_FACTOR, 1, MAX_FACTOR);
+      return Durations.multiply(BACKOFF.pause(tries + 1), factor);
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package org.consulkv.routing.router;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.testkit.seed.Gen;
+import org.consulkv.testkit.seed.SeededTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RouterTest {
+  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId OTHER = CallerId.ofToken("other");
+  private final FakeCluster cluster = new FakeCluster();
+  private final Router router = cluster.router(1, 100);
+
+  @Test
+  void callsTheLeader() {
+    cluster.server("s2", "dc1");
+    cluster.leader = Optional.of("s2");
+
+    assertThat(router.toLeader(cluster.routedCall(false)).join()).contains(Bytes.utf8("s2"));
+  }
+
+  @Test
+  void leavesTheRequestToThisAgentIfItIsTheLeader() {
+    cluster.leads = true;
+
+    assertThat(router.toLeader(cluster.routedCall(false)).join()).isEmpty();
+    assertThat(cluster.asked).isEmpty();
+  }
+
+  @Test
+  void keepsPlacesForThisDatacenterWhileAnotherIsDown() {
+    for (int i = 0; i < 88; i++) {
+      assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isNotDone();
+    }
+    assertThat(router.toDatacenter("dc2", cluster.routedCall(true))).isCompletedExceptionally();
+    assertThat(router.toLeader(cluster.routedCall(false))).isNotDone();
+  }
+
+  @Test
+  void retriesLessOftenInALargeCluster() {
+    cluster.server("s1", "dc1");
+    cluster.fails("s1", Reason.UNREACHABLE);
+
+    assertThat(attemptsInACluster(100)).isGreaterThan(15);
+    assertThat(attemptsInACluster(5_000)).isBetween(5, 9);
+  }
+
+  private int attemptsInACluster(int agents) {
+    cluster.agents = agents;
+    cluster.asked.clear();
+    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+    cluster.time.advance(FakeCluster.HOLD);
+    assertThat(answer).isCompletedExceptionally();
+    return cluster.asked.size();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void leavesASlowServerUnlessTheCallWasMeantToWait(boolean waits) {
+    cluster.server("s1", "dc1");
+    cluster.server("s2", "dc1");
+    Bytes first = router.toServer(cluster.routedCall(true)).join();
+    var late = new CompletableFuture<Bytes>();
+    cluster.answers.put(first.toUtf8(), () -> late);
+    var slow =
+        router.toServer(
+            new RoutedCall(
+                "api", Bytes.EMPTY, true, Duration.ofMinutes(1), router.nanos(), _ -> !waits));
+
+    cluster.time.advance(Duration.ofSeconds(2));
+    late.complete(first);
+
+    assertThat(slow).isCompletedWithValue(first);
+    assertThat(router.toServer(cluster.routedCall(true)).join().equals(first)).isEqualTo(waits);
+  }
+
+  @Test
+  void waitsForALeader() {
+    cluster.server("s2", "dc1");
+    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+
+    cluster.time.advance(Duration.ofSeconds(3));
+    assertThat(answer).isNotDone();
+
+    cluster.leader = Optional.of("s2");
+    cluster.time.advance(Duration.ofMillis(30));
+    assertThat(answer.join()).contains(Bytes.utf8("s2"));
+  }
+
+  @Test
+  void callsTheNextLeaderIfAServerIsNotTheLeader() {
+    cluster.server("s2", "dc1");
+    cluster.fails("s1", Reason.NO_LEADER);
+    cluster.leader = Optional.of("s1");
+    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+
+    cluster.leader = Optional.of("s2");
+    cluster.time.advance(Duration.ofSeconds(1));
+
+    assertThat(answer.join()).contains(Bytes.utf8("s2"));
+  }
+
+  @Test
+  void failsAfterTheHoldTimeout() {
+    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+
+    cluster.time.advance(FakeCluster.HOLD);
+
+    assertThat(kind(answer)).isEqualTo(ErrorKind.NO_LEADER);
+  }
+
+  @Test
+  void doesNotRepeatACallWhoseAnswerWasLost() {
+    cluster.fails("s1", Reason.LOST);
+    cluster.leader = Optional.of("s1");
+
+    CompletableFuture<Optional<Bytes>> answer = router.toLeader(cluster.routedCall(false));
+    cluster.time.advance(Duration.ofMinutes(1));
+
+    assertThat(kind(answer)).isEqualTo(ErrorKind.UNKNOWN_OUTCOME);
+    assertThat(cluster.asked).containsExactly("s1");
+  }
+
+  @SeededTest
+  void repeatsAnIdempotentCallOnAnotherServer(Gen gen) {
+    FakeCluster three = threeServers();
+    Router any = three.router(gen.number(), 100);
+    three.fails("s1", Reason.LOST);
+    three.fails("s2", Reason.UNREACHABLE);
+
+    assertThat(any.toServer(three.routedCall(true)).join()).isEqualTo(Bytes.utf8("s3"));
+
+    // From now on the one that answered is asked first.
+    three.asked.clear();
+    assertThat(any.toServer(three.routedCall(true)).join()).isEqualTo(Bytes.utf8("s3"));
+    assertThat(three.asked).containsExactly("s3");
+  }
+
+  @Test
+  void skipsFailedServers() {
+    FakeCluster three = threeServers();
+    three.dead("s1");
+    three.dead("s3");
+    Router any = three.router(1, 100);
+
+    assertThat(any.toServer(three.routedCall(true)).join()).isEqualTo(Bytes.utf8("s2"));
+    assertThat(three.asked).containsExactly("s2");
+  }
+
+  @Test
+  void waitsForAServer() {
+    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+    cluster.time.advance(Duration.ofSeconds(2));
+
+    cluster.server("s1", "dc1");
+    cluster.time.advance(Duration.ofSeconds(1));
+
+    assertThat(answer.join()).isEqualTo(Bytes.utf8("s1"));
+  }
+
+  @Test
+  void callsServersOfTheGivenDatacenter() {
+    cluster.server("s1", "dc1");
+    cluster.server("far", "dc2");
+
+    assertThat(router.knows("dc2")).isTrue();
+    assertThat(router.knows("dc3")).isFalse();
+    assertThat(router.toDatacenter("dc2", cluster.routedCall(true)).join())
+        .isEqualTo(Bytes.utf8("far"));
+  }
+
+  @Test
+  void cancelsTheCallWithItsFuture() {
+    CompletableFuture<Bytes> open = new CompletableFuture<>();
+    cluster.server("s1", "dc1");
+    cluster.answers.put("s1", () -> open);
+    CompletableFuture<Bytes> answer = router.toServer(cluster.routedCall(true));
+
+    answer.cancel(false);
+
+    assertThat(open).isCancelled();
+  }
+
+  @Test
+  void refusesCallsWhenTooManyAreWaiting() {
+    Router full = cluster.router(1, 2);
+    List<CompletableFuture<Optional<Bytes>>> held =
+        List.of(full.toLeader(cluster.routedCall(false)), full.toLeader(cluster.routedCall(false)));
+
+    assertThat(kind(full.toLeader(cluster.routedCall(false)))).isEqualTo(ErrorKind.OVERLOADED);
+
+    cluster.leads = true;
+    cluster.time.advance(Duration.ofSeconds(1));
+    assertThat(held).allSatisfy(one -> assertThat(one.join()).isEmpty());
+    assertThat(full.toLeader(cluster.routedCall(false)).join()).isEmpty();
+  }
+
+  @SeededTest
+  void usesAllServersOverTime(Gen gen) {
+    FakeCluster three = threeServers();
+    Router any = three.router(gen.number(), 100);
+    Set<Bytes> answered = new HashSet<>();
+
+    for (int minute = 0; minute < 120; minute++) {
+      answered.add(any.toServer(three.routedCall(true)).join());
+      three.time.advance(Duration.ofMinutes(1));
+    }
+
+    assertThat(answered).hasSize(3);
+  }
+
+  @Test
+  void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
+    assertThat(IntStream.range(0, 100).filter(_ -> !router.toLeader(callOf(GREEDY)).isDone()))
+        .hasSize(88);
+    assertThat(router.hold(GREEDY, router.nanos(), () -> {})).isFalse();
+
+    CompletableFuture<Optional<Bytes>> other = router.toLeader(callOf(OTHER));
+    cluster.leads = true;
+    cluster.time.advance(Duration.ofSeconds(2));
+
+    assertThat(other).isCompletedWithValue(Optional.empty());
+    assertThat(router.waitingPlaces(false).usedBytes()).isZero();
+  }
+
+  private RoutedCall callOf(CallerId caller) {
+    return new RoutedCall(
+        "api", Bytes.EMPTY, false, Duration.ofMinutes(1), router.nanos(), _ -> false, () -> caller);
+  }
+
+  private static FakeCluster threeServers() {
+    FakeCluster three = new FakeCluster();
+    three.server("s1", "dc1");
+    three.server("s2", "dc1");
+    three.server("s3", "dc1");
+    return three;
+  }
+
+  private static ErrorKind kind(CompletableFuture<?> answer) {
+    try {
+      Object found = answer.getNow(null);
+      throw new AssertionError("answered with " + found);
+    } catch (CompletionException e) {
+      return ((ApiException) requireNonNull(e.getCause())).kind();
+    }
+  }
+}

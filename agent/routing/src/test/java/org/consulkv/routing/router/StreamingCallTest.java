@@ -1,0 +1,72 @@
+package org.consulkv.routing.router;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.server.engine.error.ApiException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class StreamingCallTest {
+  private final FakeCluster cluster = new FakeCluster();
+
+  @BeforeEach
+  void two() {
+    cluster.server("one", "dc1");
+    cluster.server("two", "dc1");
+  }
+
+  /// The first server fails; the other one returns the request as its answer.
+  private void firstServerFails(Reason reason, boolean whenItHasReadAll) {
+    cluster.streams =
+        (_, request) -> {
+          byte[] got = whenItHasReadAll || cluster.asked.size() > 1 ? request.readAllBytes() : null;
+          if (cluster.asked.size() == 1) {
+            throw new RpcException(reason, "not yet");
+          }
+          return new ByteArrayInputStream(got);
+        };
+  }
+
+  private String send(InputStream request) throws IOException {
+    Router router = cluster.router(1, 10);
+    return new String(router.exchange(router.anyServer(), "long", request).readAllBytes(), UTF_8);
+  }
+
+  private static InputStream oneTimeStream(String text) {
+    return new SequenceInputStream(InputStream.nullInputStream(), rewindableStream(text));
+  }
+
+  private static InputStream rewindableStream(String text) {
+    return new ByteArrayInputStream(text.getBytes(UTF_8));
+  }
+
+  @Test
+  void retriesIfTheFirstServerReadNothing() throws IOException {
+    firstServerFails(Reason.UNREACHABLE, false);
+    assertThat(send(oneTimeStream("all of it"))).isEqualTo("all of it");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNREACHABLE", "NO_LEADER"})
+  void rewindsTheRequestForTheNextServer(Reason reason) throws IOException {
+    firstServerFails(reason, true);
+    assertThat(send(rewindableStream("all of it"))).isEqualTo("all of it");
+  }
+
+  @Test
+  void doesNotRetryAPartlyReadRequest() {
+    firstServerFails(Reason.UNREACHABLE, true);
+    assertThatThrownBy(() -> send(oneTimeStream("all of it"))).isInstanceOf(ApiException.class);
+    assertThat(cluster.asked).hasSize(1);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.routing.router;
+
+import org.jspecify.annotations.NullMarked;

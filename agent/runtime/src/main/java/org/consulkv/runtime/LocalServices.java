@@ -1,0 +1,301 @@
+package org.consulkv.runtime;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.consulkv.checks.CheckListener;
+import org.consulkv.checks.CheckRunners;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.environment.AgentException;
+import org.consulkv.environment.StartRollback;
+import org.consulkv.environment.directory.DataDirectory;
+import org.consulkv.environment.process.AgentDependencies;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.membership.coordinate.CoordinateReporter;
+import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.registry.keycheck.FormerNames;
+import org.consulkv.registry.keycheck.KeyCheckRunner;
+import org.consulkv.registry.keycheck.NodeKeyChecks;
+import org.consulkv.registry.keycheck.ServerChecks;
+import org.consulkv.registry.local.CatalogCheckSource;
+import org.consulkv.registry.local.CriticalServiceReaper;
+import org.consulkv.registry.local.DeferredOutputs;
+import org.consulkv.registry.local.LocalAliasSource;
+import org.consulkv.registry.local.LocalState;
+import org.consulkv.registry.local.Registrations;
+import org.consulkv.registry.sync.AntiEntropy;
+import org.consulkv.registry.sync.CatalogEntryWatch;
+import org.consulkv.registry.sync.NodeCatalog;
+import org.consulkv.registry.sync.ProxyDefaultsWatch;
+import org.consulkv.registry.sync.SyncIntervals;
+import org.consulkv.routing.router.Cluster;
+import org.consulkv.routing.router.FencedWriter;
+import org.consulkv.runtime.self.NodeRegistration;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.state.coordinate.NodeCoordinate;
+import org.consulkv.state.kv.Binding.OwnCheck;
+import org.consulkv.telemetry.metrics.GaugeMetric;
+import org.consulkv.telemetry.metrics.Metrics;
+
+/// This agent's own services and checks: local state, running checks, saved files and anti-entropy,
+/// started and stopped together.
+///
+/// Threading: thread-safe.
+final class LocalServices implements AutoCloseable {
+  private final LocalState state;
+  private final DeferredOutputs deferrals;
+  private final CheckRunners runners;
+  private final Registrations registrations;
+  private final CriticalServiceReaper reaper;
+  private final AntiEntropy antiEntropy;
+  private final CatalogEntryWatch entryWatch;
+  private final ProxyDefaultsWatch defaultsWatch;
+  private final KeyCheckRunner keyChecks;
+  private final ServerChecks serverChecks;
+  private final FormerNames formerNames;
+  private final Optional<CoordinateReporter> coordinate;
+
+  private LocalServices(
+      LocalState state,
+      DeferredOutputs deferrals,
+      CheckRunners runners,
+      Registrations registrations,
+      CriticalServiceReaper reaper,
+      AntiEntropy antiEntropy,
+      CatalogEntryWatch entryWatch,
+      ProxyDefaultsWatch defaultsWatch,
+      KeyCheckRunner keyChecks,
+      ServerChecks serverChecks,
+      FormerNames formerNames,
+      Optional<CoordinateReporter> coordinate) {
+    this.state = state;
+    this.deferrals = deferrals;
+    this.runners = runners;
+    this.registrations = registrations;
+    this.reaper = reaper;
+    this.antiEntropy = antiEntropy;
+    this.entryWatch = entryWatch;
+    this.defaultsWatch = defaultsWatch;
+    this.keyChecks = keyChecks;
+    this.serverChecks = serverChecks;
+    this.formerNames = formerNames;
+    this.coordinate = coordinate;
+  }
+
+  /// @throws AgentException if a definition of the configuration cannot be registered
+  static LocalServices start(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      ClusterNode node,
+      StartRollback rollback) {
+    Executor virtual = Thread::startVirtualThread;
+    Cluster operations = node.operations();
+    String name = config.node().name();
+    var writer = new FencedWriter(operations, name, node.tokens()::agent);
+    var catalog =
+        new NodeCatalog(
+            operations,
+            writer,
+            name,
+            node.tokens()::agent,
+            metric -> metrics.counter(metric).add(1));
+    var ownChecks = new NodeKeyChecks(operations, writer, name, node.tokens()::agent);
+    DeferredOutputs deferrals =
+        new DeferredOutputs(
+            dependencies.timers(), dependencies.randomSource(), config.checks().updateInterval());
+    LocalState state =
+        new LocalState(
+            NodeRegistration.of(config, dependencies.identity().nodeId()),
+            dependencies.clock(),
+            deferrals,
+            node.tokens());
+    Function<CheckListener, CheckRunners> newRunners =
+        listener ->
+            new CheckRunners(
+                config.checks().settings(),
+                dependencies.clock(),
+                dependencies.timers(),
+                dependencies.randomSource(),
+                new LocalAliasSource(
+                    state,
+                    CatalogCheckSource.of(
+                        operations, dependencies.timers(), dependencies.randomSource()),
+                    Optional.of(node.tokenSource()).filter(_ -> config.acl().enabled()),
+                    node.tokens()::agent,
+                    dependencies.timers()),
+                listener,
+                node.tls()::checks);
+    CheckRunners runners = newRunners.apply(state);
+    rollback.add(runners::close);
+    Registrations registrations =
+        new Registrations(
+            state,
+            runners,
+            config.checks().settings(),
+            dependencies.identity().directory().map(DataDirectory::path),
+            dependencies.clock(),
+            dependencies.timers(),
+            virtual);
+    try {
+      registrations.restore(config.definitions(), dependencies.clock());
+    } catch (ApiException e) {
+      throw new AgentException(String.valueOf(e.getMessage()), e);
+    }
+    AntiEntropy antiEntropy =
+        AntiEntropy.start(
+            state,
+            catalog,
+            dependencies.timers(),
+            dependencies.randomSource(),
+            afterStart(node, dependencies, virtual),
+            cluster::size,
+            SyncIntervals.DEFAULT);
+    rollback.add(antiEntropy::close);
+    cluster.onServer(antiEntropy::serverDiscovered);
+    node.tokens().onChange(antiEntropy::syncAll);
+    node.tls().onFirstCertificate(antiEntropy::syncAll);
+    ProxyDefaultsWatch defaultsWatch =
+        new ProxyDefaultsWatch(
+            catalog,
+            dependencies.timers(),
+            dependencies.randomSource(),
+            virtual,
+            registrations::defaults);
+    registrations.onProxy(defaultsWatch::start);
+    var keyChecks =
+        new KeyCheckRunner(
+            name,
+            ownChecks,
+            newRunners,
+            config.checks().updateInterval(),
+            new Account(HeapShare.KEY_CHECKS::bytes),
+            dependencies.timers(),
+            dependencies.randomSource());
+    rollback.add(keyChecks::close);
+    afterStart(node, dependencies, virtual).execute(keyChecks::start);
+    var serverChecks =
+        new ServerChecks(client ->
+            new KeyCheckRunner(
+                OwnCheck.SERVERS,
+                client,
+                listener -> runners.forRemoteTargets(listener, node.tls()::checks),
+                config.checks().updateInterval(),
+                new Account(HeapShare.SERVER_CHECKS::bytes),
+                dependencies.timers(),
+                dependencies.randomSource()));
+    rollback.add(serverChecks::close);
+    node.server().ifPresent(server -> serverChecks.start(server.serverProbes(), ownChecks));
+    var formerNames =
+        new FormerNames(
+            name,
+            dependencies.identity().nodeId(),
+            () -> catalog.view().thenApply(view -> view.node().map(row -> row.id()).orElse("")),
+            ownChecks::moveFrom,
+            dependencies.timers());
+    rollback.add(formerNames::close);
+    dependencies.identity().directory().map(DataDirectory::path).ifPresent(formerNames::start);
+    metrics.gauge(GaugeMetric.KV_CHECKS_RUNNING, () -> keyChecks.size() + serverChecks.size());
+    return new LocalServices(
+        state,
+        deferrals,
+        runners,
+        registrations,
+        CriticalServiceReaper.start(state, registrations, catalog, dependencies.timers(), virtual),
+        antiEntropy,
+        CatalogEntryWatch.start(
+            catalog::awaitEntryChange,
+            dependencies.timers(),
+            dependencies.randomSource(),
+            antiEntropy::syncAll),
+        defaultsWatch,
+        keyChecks,
+        serverChecks,
+        formerNames,
+        coordinate(config, dependencies, cluster, catalog));
+  }
+
+  /// Postpones tasks until a server has loaded its files, and `-secure` has created the tokens that
+  /// the catalog would ask for.
+  private static Executor afterStart(
+      ClusterNode node, AgentDependencies dependencies, Executor executor) {
+    return task -> {
+      var _ =
+          node.opened().runAfterBoth(dependencies.tokensCreated(), () -> executor.execute(task));
+    };
+  }
+
+  private static Optional<CoordinateReporter> coordinate(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      ClusterMembership cluster,
+      NodeCatalog catalog) {
+    if (config.node().disableCoordinates()) {
+      return Optional.empty();
+    }
+    Supplier<NodeCoordinate> current =
+        () -> new NodeCoordinate(config.node().name(), "", cluster.coordinate());
+    return Optional.of(
+        new CoordinateReporter(
+            dependencies.timers(),
+            dependencies.randomSource(),
+            cluster::size,
+            () -> catalog.updateCoordinate(current.get())));
+  }
+
+  LocalState state() {
+    return state;
+  }
+
+  Registrations registrations() {
+    return registrations;
+  }
+
+  /// @throws AgentException if a definition cannot be registered; nothing changes then
+  void reload(AgentConfig config) {
+    try {
+      registrations.reload(config.definitions());
+    } catch (ApiException e) {
+      throw new AgentException(String.valueOf(e.getMessage()), e);
+    }
+    deferrals.interval(config.checks().updateInterval());
+    runners.discardOutput(config.checks().discardOutput());
+    keyChecks.reload(config.checks().updateInterval(), config.checks().discardOutput());
+    serverChecks.reload(config.checks().updateInterval(), config.checks().discardOutput());
+    state.node(NodeRegistration.of(config, state.node().id()));
+  }
+
+  void syncAll() {
+    antiEntropy.syncAll();
+  }
+
+  CompletableFuture<Void> synced() {
+    return antiEntropy.synced();
+  }
+
+  boolean isSyncing() {
+    return antiEntropy.isSyncing();
+  }
+
+  /// Stops writing to the catalog.
+  void stopSyncing() {
+    entryWatch.close();
+    defaultsWatch.close();
+    keyChecks.close();
+    serverChecks.close();
+    formerNames.close();
+    antiEntropy.close();
+  }
+
+  @Override
+  public void close() {
+    coordinate.ifPresent(CoordinateReporter::close);
+    reaper.close();
+    stopSyncing();
+    runners.close();
+  }
+}

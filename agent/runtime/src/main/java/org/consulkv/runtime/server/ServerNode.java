@@ -1,0 +1,509 @@
+package org.consulkv.runtime.server;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.config.AclConfig;
+import org.consulkv.config.AgentConfig;
+import org.consulkv.config.KvConfig;
+import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.consensus.RatisLogConfig;
+import org.consulkv.environment.AgentException;
+import org.consulkv.environment.StartRollback;
+import org.consulkv.environment.directory.DataDirectory;
+import org.consulkv.environment.directory.LostStateCheck;
+import org.consulkv.environment.directory.ServerMetadataFile;
+import org.consulkv.environment.process.AgentDependencies;
+import org.consulkv.environment.process.ServerPort;
+import org.consulkv.limits.memory.HeapShare;
+import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.membership.pool.VerifiedServers;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.SystemHeap;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.rpc.CallerRole;
+import org.consulkv.ports.rpc.RequestGate;
+import org.consulkv.ports.rpc.RpcClient;
+import org.consulkv.ports.rpc.RpcMethods;
+import org.consulkv.rpc.ForeignProtocol;
+import org.consulkv.rpc.RpcConnections;
+import org.consulkv.rpc.RpcLimits;
+import org.consulkv.rpc.RpcServer;
+import org.consulkv.runtime.bootstrap.BootstrapVote;
+import org.consulkv.runtime.bootstrap.ClusterBootstrap;
+import org.consulkv.runtime.bootstrap.ClusterRpc;
+import org.consulkv.runtime.bootstrap.ServerBootstrapState;
+import org.consulkv.runtime.reload.ReloadableConfig;
+import org.consulkv.runtime.self.NodeRegistration;
+import org.consulkv.runtime.snapshot.ScheduledSnapshots;
+import org.consulkv.runtime.takeover.Mode;
+import org.consulkv.runtime.takeover.ModeController;
+import org.consulkv.server.ClusterContext;
+import org.consulkv.server.Server;
+import org.consulkv.server.cluster.operator.RaftOperations;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.RequestLimit;
+import org.consulkv.server.engine.peer.ServerReport;
+import org.consulkv.server.engine.settings.AclSettings;
+import org.consulkv.server.engine.settings.ServerConfig;
+import org.consulkv.server.engine.settings.ServerLimits;
+import org.consulkv.server.keyvalue.session.Sessions;
+import org.consulkv.server.mesh.configentry.ConfigOperations;
+import org.consulkv.state.configentry.ConfigEntry;
+import org.consulkv.state.history.HistoryRetention;
+import org.consulkv.state.store.Store;
+import org.consulkv.telemetry.metrics.CounterMetric;
+import org.consulkv.telemetry.metrics.GaugeMetric;
+import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.server.InstrumentedLog;
+import org.consulkv.telemetry.server.InstrumentedStateMachine;
+import org.consulkv.telemetry.server.LeaderContactMetrics;
+import org.consulkv.telemetry.server.RpcMetrics;
+import org.consulkv.telemetry.server.ServerMetrics;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The store, the log and the server of this agent, started and stopped together.
+///
+/// Threading: started and closed by the thread that runs the agent.
+public final class ServerNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  private final RpcMethods rpcMethods;
+  private final RpcClient rpc;
+  private final VerifiedServers servers;
+  private final @Nullable RpcServer port;
+  private final ServerLog log;
+  private final Server server;
+  private final ClusterRpc clusterRpc;
+  private final CompletableFuture<LogTasks> logTasks;
+  private final Optional<ScheduledSnapshots> snapshots;
+  private final LeaderContactMetrics leaderContact;
+  private final GracefulShutdown shutdown;
+  private final Optional<ModeController> modeController;
+
+  /// The tasks that start when the log is open.
+  private record LogTasks(
+      Optional<ClusterBootstrap> bootstrap, Optional<ServerMetadataFile> metadata) {}
+
+  /// @param rpcMethods the methods for calls from other agents
+  private ServerNode(
+      RpcMethods rpcMethods,
+      RpcClient rpc,
+      VerifiedServers servers,
+      @Nullable RpcServer port,
+      ServerLog log,
+      Server server,
+      ClusterRpc clusterRpc,
+      CompletableFuture<LogTasks> logTasks,
+      Optional<ScheduledSnapshots> snapshots,
+      LeaderContactMetrics leaderContact,
+      GracefulShutdown shutdown,
+      Optional<ModeController> modeController) {
+    this.rpcMethods = rpcMethods;
+    this.rpc = rpc;
+    this.servers = servers;
+    this.port = port;
+    this.log = log;
+    this.server = server;
+    this.clusterRpc = clusterRpc;
+    this.logTasks = logTasks;
+    this.snapshots = snapshots;
+
+    this.leaderContact = leaderContact;
+    this.shutdown = shutdown;
+    this.modeController = modeController;
+  }
+
+  /// Returns before the log is [#opened].
+  ///
+  /// @param fatal receives the error that stopped the log permanently
+  /// @throws AgentException if the port is in use or the data directory cannot be used
+  public static ServerNode start(
+      AgentConfig config,
+      ReloadableConfig reloadable,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      ClusterMembership cluster,
+      Consumer<? super Throwable> fatal,
+      StartRollback rollback) {
+    String bind = config.addresses().bind();
+    int number = config.ports().server();
+    dependencies
+        .identity()
+        .directory()
+        .ifPresent(data -> {
+          LostStateCheck.requireUsable(data);
+          ServerMetadataFile.requireRecent(
+              data, config.raft().rejoinAgeMax(), dependencies.clock().now());
+        });
+    ServerPort.requireFree(bind, number);
+    Store store = new Store(HeapShare.CHANGE_LOG.bytes(), WorkerThreads.of("state-settle", 1));
+    store.applyLargeCommandsOn(WorkerThreads.of("state-large", 1));
+    RpcMetrics meters = new RpcMetrics(metrics);
+    RpcMethods rpcMethods = new RpcMethods(meters);
+
+    if (config.consulClients().enabled()) {
+      rpcMethods.sharePortWith(ForeignProtocol.NOT_LOADED);
+    }
+    if (config.audit().enabled()) {
+      rpcMethods.audit().enable();
+    }
+    RpcClient rpc =
+        RpcConnections.start(
+            "rpc-client", reloadable::tls, RpcLimits.DEFAULT, dependencies.reachable());
+    rollback.add(rpc::close);
+    VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
+    rollback.add(servers::close);
+    Optional<ModeController> modeController =
+        config.consulClients().enabled()
+            ? Optional.of(
+                new ModeController(
+                    cluster,
+                    servers,
+                    dependencies.identity().directory().map(DataDirectory::path),
+                    config.consulClients().standby(),
+                    dependencies.timers()))
+            : Optional.empty();
+
+    RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
+    if (port != null) {
+      rollback.add(port::close);
+    }
+    var instrumentedStore = new InstrumentedStateMachine<>(store, metrics);
+    ServerLog log =
+        ServerLog.open(
+            config,
+            reloadable,
+            dependencies,
+            instrumentedStore,
+            fatal,
+            servers,
+            rpcMethods,
+            rpc,
+            meters);
+    rollback.add(log::close);
+    ClusterRpc clusterRpc = new ClusterRpc(rpc, servers, log.file());
+    LanMembers pool =
+        new LanMembers(cluster, servers, config, reloadable::nodeMeta, dependencies.timers());
+    var limit =
+        new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
+    Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc, limit);
+    rollback.add(server::close);
+    ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
+    modeController.ifPresent(it -> {
+      server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
+      it.onHandover(server.capability(Sessions.class)::suspendExpiry);
+    });
+    metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
+    log.log()
+        .onLeadership(leads -> {
+          metrics
+              .counter(leads ? CounterMetric.RAFT_STATE_LEADER : CounterMetric.RAFT_STATE_FOLLOWER)
+              .add(1);
+          if (leads) {
+            cluster.announceLeader();
+            createBootstrapEntries(config, server);
+          }
+        });
+    RequestGate gate = new RequestGate("this server has not caught up with its cluster yet");
+    CompletableFuture<LogTasks> logTasks =
+        log.opened()
+            .thenApply(_ -> {
+              CatchUpGate.start(server, gate, dependencies.timers());
+              return new LogTasks(
+                  joinCluster(config, dependencies, log, server, servers, clusterRpc, rpcMethods),
+                  dependencies
+                      .identity()
+                      .directory()
+                      .map(data ->
+                          ServerMetadataFile.start(
+                              data,
+                              dependencies.clock(),
+                              dependencies.timers(),
+                              Thread::startVirtualThread)));
+            });
+    var node =
+        new ServerNode(
+            rpcMethods.behind(gate).openTo(CallerRole.AGENT),
+            rpc,
+            servers,
+            port,
+            log,
+            server,
+            clusterRpc,
+            logTasks,
+            snapshots(config, dependencies, metrics, server),
+            LeaderContactMetrics.start(server, metrics, dependencies.timers()),
+            new GracefulShutdown(server, gate, dependencies.timers()),
+            modeController);
+    rollback.add(node::stopTasks);
+    return node;
+  }
+
+  /// Answers the calls of other servers, and bootstraps a cluster if there is none. Both need the
+  /// status of the open log.
+  private static Optional<ClusterBootstrap> joinCluster(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      ServerLog log,
+      Server server,
+      VerifiedServers servers,
+      ClusterRpc clusterRpc,
+      RpcMethods rpcMethods) {
+    BootstrapVote vote = new BootstrapVote(dependencies.clock());
+    ClusterRpc.addMethods(
+        rpcMethods,
+        () ->
+            ServerReport.of(
+                log.rawStatus(),
+                log.file().cluster(),
+                vote.candidate(),
+                config.role().bootstrapExpect(),
+                server.capacity().measure()),
+        vote,
+        log.file(),
+        server.replicas()::sample,
+        id -> server.capability(RaftOperations.class).removePeer(id));
+    return log.bootstrap()
+        .map(durable -> {
+          ServerBootstrapState bootstrapState =
+              new ServerBootstrapState(
+                  log.file(), durable, dependencies.identity().nodeId(), advertised(config));
+          return ClusterBootstrap.start(
+              dependencies.identity().nodeId(),
+              config.role().bootstrapExpect(),
+              servers,
+              clusterRpc,
+              vote,
+              bootstrapState,
+              dependencies.timers(),
+              dependencies.randomSource());
+        });
+  }
+
+  private static void createBootstrapEntries(AgentConfig config, Server server) {
+    if (config.node().isInPrimaryDatacenter()) {
+      config.configEntries().forEach(entry -> create(server, entry));
+    } else if (!config.configEntries().isEmpty()) {
+      LOG.warn("config_entries.bootstrap is ignored outside the primary datacenter");
+    }
+  }
+
+  /// Creates an entry of `config_entries.bootstrap`, unless it exists.
+  private static void create(Server server, ConfigEntry entry) {
+    var _ =
+        server
+            .gateway()
+            .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(entry))
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                LOG.atWarn()
+                    .addKeyValue("kind", entry.kind())
+                    .addKeyValue("name", entry.name())
+                    .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
+                    .log("failed to create an entry of config_entries.bootstrap");
+              }
+            });
+  }
+
+  private static Server server(
+      AgentConfig config,
+      AgentDependencies dependencies,
+      Metrics metrics,
+      LanMembers pool,
+      Store store,
+      ServerLog log,
+      ClusterRpc clusterRpc,
+      RequestLimit limit) {
+    ServerConfig server = serverConfig(config, dependencies.identity().nodeId());
+
+    return Server.start(
+        new InstrumentedLog<>(log.log(), metrics),
+        store,
+        dependencies.clock(),
+        dependencies.timers(),
+        dependencies.randomSource(),
+        new SystemHeap(),
+        server,
+        new ClusterContext(
+            pool,
+            log.log().membership(),
+            clusterRpc,
+            log.file()::cluster,
+            config.raft().autopilot(),
+            RatisLogConfig.heartbeatInterval(config.raft().multiplier()),
+            new ServerMetrics(metrics),
+            config.node().isInPrimaryDatacenter() ? "" : config.node().primaryDatacenter(),
+            limit));
+  }
+
+  /// Without a data directory, snapshots are only saved if a directory for them is configured.
+  private static Optional<ScheduledSnapshots> snapshots(
+      AgentConfig config, AgentDependencies dependencies, Metrics metrics, Server server) {
+    SnapshotSchedule schedule = config.raft().schedule();
+    Optional<ScheduledSnapshots> snapshots =
+        schedule
+            .directory()
+            .or(() -> config.process().dataDir().map(data -> data.resolve("snapshots")))
+            .map(directory ->
+                ScheduledSnapshots.start(
+                    schedule,
+                    directory,
+                    out -> server.capability(SnapshotOperations.class).save().writeTo(out),
+                    server::leads,
+                    dependencies.clock(),
+                    dependencies.timers(),
+                    SnapshotOperations.THREADS));
+    snapshots.ifPresent(started -> {
+      server
+          .capability(SnapshotOperations.class)
+          .reportSchedule(() -> started.status(config.node().name()));
+      if (!schedule.interval().isZero()) {
+        metrics.gauge(GaugeMetric.SNAPSHOT_AGENT_FAILING, () -> started.isFailing() ? 1 : 0);
+      }
+    });
+    return snapshots;
+  }
+
+  /// A server without a log on disk must listen for calls of other agents, too.
+  private static RpcServer listen(
+      AgentConfig config, ReloadableConfig reloadable, RpcMethods rpcMethods) {
+    InetSocketAddress address =
+        new InetSocketAddress(config.addresses().bind(), config.ports().server());
+    try {
+      return RpcServer.start(address, rpcMethods, reloadable::tls, reloadable.rpcLimits());
+    } catch (IOException e) {
+      throw new AgentException(
+          "Failed to start Consul server: Failed to start RPC layer: " + e.getMessage(), e);
+    }
+  }
+
+  /// This server's advertised address, as `host:port`.
+  static String advertised(AgentConfig config) {
+    return AddressFormat.hostPort(config.addresses().advertise(), config.ports().server());
+  }
+
+  private static ServerConfig serverConfig(AgentConfig config, String nodeId) {
+    ServerConfig defaults =
+        ServerConfig.of(
+            config.node().name(),
+            nodeId,
+            config.node().datacenter(),
+            config.addresses().advertise());
+    return new ServerConfig(
+        config.node().name(),
+        nodeId,
+        config.node().datacenter(),
+        config.addresses().advertise(),
+        config.ports().server(),
+        NodeRegistration.taggedAddresses(config),
+        NodeRegistration.nodeMeta(config),
+        NodeRegistration.serverMeta(config),
+        config.sessions().ttlMin().isZero() ? defaults.sessionTtlMin() : config.sessions().ttlMin(),
+        defaults.tombstoneTtl(),
+        defaults.tombstoneGranularity(),
+        config.raft().rpcHoldTimeout(),
+        serverLimits(config.kv()),
+        acl(config),
+        config.thresholds());
+  }
+
+  private static ServerLimits serverLimits(KvConfig kv) {
+    var retention =
+        new HistoryRetention(kv.historyMaxAge(), kv.historyMaxVersions(), kv.historyMaxBytes());
+    return ServerLimits.DEFAULT.withKv(
+        kv.txnMaxOps(),
+        kv.historyEnabled().map(enabled -> enabled ? retention : HistoryRetention.OFF));
+  }
+
+  private static AclSettings acl(AgentConfig config) {
+    AclConfig acl = config.acl();
+    String primary = config.node().primaryDatacenter();
+    return new AclSettings(
+        acl.enabled(),
+        acl.defaultPolicy().equals("allow"),
+        config.node().datacenter(),
+        acl.tokens().initialManagement(),
+        acl.keyListPolicy(),
+        acl.enabled() && !primary.equals(config.node().datacenter())
+            ? Optional.of(
+                new AclSettings.Secondary(
+                    primary, acl.tokenReplication(), acl.tokenTtl(), acl.downPolicy()))
+            : Optional.empty());
+  }
+
+  /// As [ServerLog#opened], and the server answers the calls of other servers.
+  public CompletableFuture<?> opened() {
+    return logTasks.copy();
+  }
+
+  public Server server() {
+    return server;
+  }
+
+  /// The methods for calls from other agents.
+  public RpcMethods rpcMethods() {
+    return rpcMethods;
+  }
+
+  public VerifiedServers servers() {
+    return servers;
+  }
+
+  /// Empty without `consul_clients.enabled`.
+  public Optional<ModeController> modeController() {
+    return modeController;
+  }
+
+  /// For calls to other agents.
+  public RpcClient rpc() {
+    return rpc;
+  }
+
+  /// Transfers leadership and completes open requests. Completes when this server may stop, and
+  /// never fails.
+  public CompletableFuture<Void> prepareStop() {
+    var _ = logTasks.thenAccept(tasks -> tasks.bootstrap().ifPresent(ClusterBootstrap::close));
+    return shutdown.start();
+  }
+
+  /// Prepares the stop and leaves the Raft group; never fails.
+  public CompletableFuture<Void> leave(Timers timers) {
+    return prepareStop()
+        .thenCompose(_ -> new RaftPeerRemoval(server, clusterRpc, servers, timers).leave());
+  }
+
+  private void stopTasks() {
+    modeController.ifPresent(ModeController::close);
+    leaderContact.close();
+    snapshots.ifPresent(ScheduledSnapshots::close);
+    // RunningAgent.awaitStart reports a failure.
+    var _ =
+        logTasks
+            .thenAccept(tasks -> {
+              tasks.metadata().ifPresent(ServerMetadataFile::close);
+              tasks.bootstrap().ifPresent(ClusterBootstrap::close);
+            })
+            .exceptionally(_ -> null)
+            .join();
+  }
+
+  @Override
+  public void close() {
+    stopTasks();
+    servers.close();
+    rpc.close();
+    server.close();
+    log.close();
+    if (port != null) {
+      port.close();
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.runtime.diagnostics;
+
+import org.jspecify.annotations.NullMarked;

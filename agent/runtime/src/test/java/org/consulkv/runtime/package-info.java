@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.runtime;
+
+import org.jspecify.annotations.NullMarked;

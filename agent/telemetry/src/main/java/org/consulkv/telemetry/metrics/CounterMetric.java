@@ -1,0 +1,355 @@
+package org.consulkv.telemetry.metrics;
+
+import java.util.List;
+
+/// The metrics that count events. See [Metric].
+@SuppressWarnings("ImmutableEnumChecker") // a definition is immutable
+public enum CounterMetric implements Metric {
+  ACL_BLOCKED_CHECK_DEREGISTRATION(
+      "acl.blocked.check.deregistration",
+      "changes",
+      "Removals of this agent's checks from the catalog that its token did not permit."),
+  ACL_BLOCKED_CHECK_REGISTRATION(
+      "acl.blocked.check.registration",
+      "changes",
+      "Writes of this agent's checks to the catalog that their token did not permit."),
+  ACL_BLOCKED_NODE_REGISTRATION(
+      "acl.blocked.node.registration",
+      "changes",
+      "Writes of this agent's node to the catalog that its token did not permit."),
+  ACL_BLOCKED_SERVICE_DEREGISTRATION(
+      "acl.blocked.service.deregistration",
+      "changes",
+      "Removals of this agent's services from the catalog that its token did not permit."),
+  ACL_BLOCKED_SERVICE_REGISTRATION(
+      "acl.blocked.service.registration",
+      "changes",
+      "Writes of this agent's services to the catalog that their token did not permit."),
+  ACL_TOKEN_CACHE_MISS(
+      "acl.token.cache_miss",
+      "tokens",
+      "Tokens whose permissions this server computed because they were not cached."),
+  AGENT_TASK_FAILED(
+      "agent.task.failed",
+      "failures",
+      "Failed rounds of background tasks, such as watches and the leader's duties.",
+      "task"),
+  AUDIT_DROPPED(
+      "audit.dropped",
+      "events",
+      "Audit events that were lost because the queue was full or the file failed.",
+      "sink"),
+  CACHE_EVICT_EXPIRED(
+      "cache.evict_expired",
+      "responses",
+      "Responses removed from the agent's cache because they were unread."),
+  CACHE_FETCH_ERROR(
+      "cache.fetch_error", "fetches", "Failed attempts to fetch a response for the agent's cache."),
+  CACHE_FETCH_SUCCESS("cache.fetch_success", "fetches", "Responses fetched for the agent's cache."),
+  CATALOG_SERVICE_NOT_FOUND(
+      "catalog.service.not-found",
+      "requests",
+      "Catalog requests for a service that had no instance.",
+      "service"),
+  CATALOG_SERVICE_QUERY(
+      "catalog.service.query",
+      "requests",
+      "Catalog requests for the instances of a service.",
+      "service"),
+  CATALOG_SERVICE_QUERY_TAG(
+      "catalog.service.query-tag",
+      "requests",
+      "Catalog requests for a service with one tag.",
+      "service",
+      "tag"),
+  CATALOG_SERVICE_QUERY_TAGS(
+      "catalog.service.query-tags",
+      "requests",
+      "Catalog requests for a service with several tags.",
+      "service",
+      "tags"),
+  CLIENT_API_CATALOG_DATACENTERS(
+      "client.api.catalog_datacenters",
+      "requests",
+      "Answered requests to /v1/catalog/datacenters.",
+      "node"),
+  CLIENT_API_CATALOG_DEREGISTER(
+      "client.api.catalog_deregister",
+      "requests",
+      "Answered requests to /v1/catalog/deregister.",
+      "node"),
+  CLIENT_API_CATALOG_GATEWAY_SERVICES(
+      "client.api.catalog_gateway_services",
+      "requests",
+      "Answered requests to /v1/catalog/gateway-services/.",
+      "node"),
+  CLIENT_API_CATALOG_NODE_SERVICE_LIST(
+      "client.api.catalog_node_service_list",
+      "requests",
+      "Answered requests to /v1/catalog/node-services/.",
+      "node"),
+  CLIENT_API_CATALOG_NODE_SERVICES(
+      "client.api.catalog_node_services",
+      "requests",
+      "Answered requests to /v1/catalog/node/.",
+      "node"),
+  CLIENT_API_CATALOG_NODES(
+      "client.api.catalog_nodes", "requests", "Answered requests to /v1/catalog/nodes.", "node"),
+  CLIENT_API_CATALOG_REGISTER(
+      "client.api.catalog_register",
+      "requests",
+      "Answered requests to /v1/catalog/register.",
+      "node"),
+  CLIENT_API_CATALOG_SERVICE_NODES(
+      "client.api.catalog_service_nodes",
+      "requests",
+      "Answered requests to /v1/catalog/service/.",
+      "node"),
+  CLIENT_API_CATALOG_SERVICES(
+      "client.api.catalog_services",
+      "requests",
+      "Answered requests to /v1/catalog/services.",
+      "node"),
+  CLIENT_API_ERROR_CATALOG_SERVICE_NODES(
+      "client.api.error.catalog_service_nodes",
+      "requests",
+      "Another name of client.rpc.error.catalog_service_nodes.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_DATACENTERS(
+      "client.api.success.catalog_datacenters",
+      "requests",
+      "Answers of /v1/catalog/datacenters with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_DEREGISTER(
+      "client.api.success.catalog_deregister",
+      "requests",
+      "Answers of /v1/catalog/deregister with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_GATEWAY_SERVICES(
+      "client.api.success.catalog_gateway_services",
+      "requests",
+      "Answers of /v1/catalog/gateway-services/ with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_NODE_SERVICE_LIST(
+      "client.api.success.catalog_node_service_list",
+      "requests",
+      "Answers of /v1/catalog/node-services/ with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_NODE_SERVICES(
+      "client.api.success.catalog_node_services",
+      "requests",
+      "Answers of /v1/catalog/node/ with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_NODES(
+      "client.api.success.catalog_nodes",
+      "requests",
+      "Answers of /v1/catalog/nodes with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_REGISTER(
+      "client.api.success.catalog_register",
+      "requests",
+      "Answers of /v1/catalog/register with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_SERVICE_NODES(
+      "client.api.success.catalog_service_nodes",
+      "requests",
+      "Answers of /v1/catalog/service/ with status 200.",
+      "node"),
+  CLIENT_API_SUCCESS_CATALOG_SERVICES(
+      "client.api.success.catalog_services",
+      "requests",
+      "Answers of /v1/catalog/services with status 200.",
+      "node"),
+  CLIENT_RPC(
+      "client.rpc", "calls", "Calls of this client agent to servers, including refused ones."),
+  CLIENT_RPC_ERROR_CATALOG_DATACENTERS(
+      "client.rpc.error.catalog_datacenters",
+      "requests",
+      "Answers of /v1/catalog/datacenters with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_DEREGISTER(
+      "client.rpc.error.catalog_deregister",
+      "requests",
+      "Answers of /v1/catalog/deregister with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_GATEWAY_SERVICES(
+      "client.rpc.error.catalog_gateway_services",
+      "requests",
+      "Answers of /v1/catalog/gateway-services/ with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_NODE_SERVICE_LIST(
+      "client.rpc.error.catalog_node_service_list",
+      "requests",
+      "Answers of /v1/catalog/node-services/ with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_NODE_SERVICES(
+      "client.rpc.error.catalog_node_services",
+      "requests",
+      "Answers of /v1/catalog/node/ with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_NODES(
+      "client.rpc.error.catalog_nodes",
+      "requests",
+      "Answers of /v1/catalog/nodes with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_REGISTER(
+      "client.rpc.error.catalog_register",
+      "requests",
+      "Answers of /v1/catalog/register with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_SERVICE_NODES(
+      "client.rpc.error.catalog_service_nodes",
+      "requests",
+      "Answers of /v1/catalog/service/ with status 500 or above.",
+      "node"),
+  CLIENT_RPC_ERROR_CATALOG_SERVICES(
+      "client.rpc.error.catalog_services",
+      "requests",
+      "Answers of /v1/catalog/services with status 500 or above.",
+      "node"),
+  CLIENT_RPC_EXCEEDED(
+      "client.rpc.exceeded",
+      "calls",
+      "Calls that this client agent refused because of limits.rpc_rate."),
+  CLIENT_RPC_FAILED(
+      "client.rpc.failed", "calls", "Calls of this client agent to servers that failed."),
+  DNS_STALE_QUERIES(
+      "dns.stale_queries",
+      "questions",
+      "DNS answers of this server more than 5 s after its last contact with the leader."),
+  LAST_KNOWN_ANSWERS(
+      "last_known.answers",
+      "answers",
+      "Last known answers that this client agent gave because no server answered. Not in Consul."),
+  KV_CHECKS_EXPIRED(
+      "kv.checks.expired",
+      "checks",
+      "TTL checks of keys that the leader made critical. Not in Consul."),
+  KV_CRITICAL_DELETED(
+      "kv.critical_deleted",
+      "keys",
+      "Keys that the leader deleted after their DeleteAfter. Not in Consul."),
+  LEAF_RENEWAL_FAILED(
+      "leaf-certs.renewal.failed",
+      "certificates",
+      "Renewals of services' certificates that failed."),
+  LEAF_RENEWAL_RATE_LIMITED(
+      "leaf-certs.renewal.failed_rate_limited",
+      "requests",
+      "Attempts to renew them that hit the servers' rate limit."),
+  LEAF_RENEWAL_SUCCESS(
+      "leaf-certs.renewal.success",
+      "certificates",
+      "Certificates of services that this agent renewed."),
+  MEMBERLIST_DEGRADED_PROBE(
+      "memberlist.degraded.probe",
+      "probes",
+      "Probes with extended timeouts because memberlist.health.score was above 0.",
+      "network"),
+  MEMBERLIST_DEGRADED_TIMEOUT(
+      "memberlist.degraded.timeout",
+      "members",
+      "Suspected members that were declared failed with few confirmations.",
+      "network"),
+  MEMBERLIST_MSG_ALIVE(
+      "memberlist.msg.alive",
+      "messages",
+      "Gossip messages with news that a member is alive.",
+      "network"),
+  MEMBERLIST_MSG_DEAD("memberlist.msg.dead", "members", "Members that failed or left.", "network"),
+  MEMBERLIST_MSG_SUSPECT(
+      "memberlist.msg.suspect",
+      "members",
+      "Members that became suspected of having failed.",
+      "network"),
+  MEMBERLIST_TCP_ACCEPT(
+      "memberlist.tcp.accept", "messages", "Gossip messages received over TCP.", "network"),
+  MEMBERLIST_TCP_CONNECT(
+      "memberlist.tcp.connect",
+      "exchanges",
+      "Exchanges of the member list that this agent started.",
+      "network"),
+  MEMBERLIST_TCP_SENT("memberlist.tcp.sent", "bytes", "Gossip sent over TCP.", "network"),
+  MEMBERLIST_UDP_RECEIVED(
+      "memberlist.udp.received", "bytes", "Gossip received over UDP.", "network"),
+  MEMBERLIST_UDP_SENT("memberlist.udp.sent", "bytes", "Gossip sent over UDP.", "network"),
+  OVERFLOW(
+      "overflow",
+      "mixed",
+      "Counters that were created after the limit of 20,000 series was reached."),
+  RAFT_APPLY("raft.apply", "commands", "Commands that this server proposed to the Raft log."),
+  RAFT_REPLICATION_APPEND_ENTRIES_LOGS(
+      "raft.replication.appendEntries.logs",
+      "entries",
+      "Log entries that the leader replicated to one follower.",
+      "peer_id"),
+  RAFT_RESTORE("raft.restore", "snapshots", "Snapshots of operators that this server restored."),
+  RAFT_STATE_CANDIDATE(
+      "raft.state.candidate", "elections", "Elections in which this server requested votes."),
+  RAFT_STATE_FOLLOWER(
+      "raft.state.follower", "changes", "Times that this server started or lost the leadership."),
+  RAFT_STATE_LEADER("raft.state.leader", "changes", "Times that this server became the leader."),
+  RAFT_VERIFY_LEADER(
+      "raft.verify_leader",
+      "reads",
+      "Reads that waited for other servers to confirm that they see the latest data."),
+  RPC_ACCEPT_CONN("rpc.accept_conn", "connections", "Connections accepted on the server port."),
+  RPC_CROSS_DC("rpc.cross-dc", "calls", "Calls to other datacenters."),
+  RPC_QUERY(
+      "rpc.query", "reads", "Reads of the HTTP API that this server executed, blocking or not."),
+  RPC_RATE_LIMIT_EXCEEDED(
+      "rpc.rate_limit.exceeded",
+      "requests",
+      "Requests above the rates of limits.request_limits.",
+      "limit_type",
+      "op",
+      "mode"),
+  RPC_RATE_LIMIT_LOG_DROPPED(
+      "rpc.rate_limit.log_dropped",
+      "requests",
+      "Requests above those rates that were not logged, to limit the log."),
+  RPC_REQUEST(
+      "rpc.request", "calls", "Calls of other agents to this server, without Raft messages."),
+  RPC_REQUEST_ERROR(
+      "rpc.request_error", "calls", "Calls of other agents to this server that failed."),
+  SERF_COORDINATE_REJECTED(
+      "serf.coordinate.rejected",
+      "coordinates",
+      "Network coordinates of other members that were invalid.",
+      "network"),
+  SERF_EVENTS("serf.events", "events", "User events that this agent processed.", "network"),
+  SERF_MEMBER_FAILED(
+      "serf.member.failed", "members", "Members that were declared failed.", "network"),
+  SERF_MEMBER_FLAP(
+      "serf.member.flap",
+      "members",
+      "Members that were alive again within a minute of failing.",
+      "network"),
+  SERF_MEMBER_JOIN("serf.member.join", "members", "Members that joined.", "network"),
+  SERF_MEMBER_LEFT("serf.member.left", "members", "Members that left on purpose.", "network"),
+  SERF_MEMBER_UPDATE("serf.member.update", "members", "Members whose tags changed.", "network"),
+  SERF_QUERIES(
+      "serf.queries",
+      "queries",
+      "Gossip queries, such as keyring operations, that this agent processed.",
+      "network"),
+  VIEWS_RECEIVED(
+      "views.received",
+      "bytes",
+      "Updates that a client agent has received for its views. Not in Consul."),
+  VIEWS_RESETS(
+      "views.resets",
+      "views",
+      "Views that were replaced after a restore, or by those of another cluster. Not in Consul.");
+
+  private final Definition definition;
+
+  CounterMetric(String name, String unit, String meaning, String... labels) {
+    definition = new Definition(name, unit, meaning, List.of(labels));
+  }
+
+  @Override
+  public Definition definition() {
+    return definition;
+  }
+}

@@ -1,0 +1,42 @@
+package org.consulkv.telemetry.metrics;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.consulkv.ports.Invariant;
+import org.jspecify.annotations.Nullable;
+
+/// A metric's name and labels.
+record MeterName(Metric metric, Map<String, String> labels) {
+  /// @param values one for each label of the metric, or none for a series without labels
+  static MeterName of(Metric metric, String... values) {
+    List<String> names = metric.definition().labels();
+    Invariant.check(
+        values.length == 0 || values.length == names.size(), "%s has the labels %s", metric, names);
+    SortedMap<String, String> labels = new TreeMap<>();
+    for (int i = 0; i < values.length; i++) {
+      labels.put(names.get(i), values[i]);
+    }
+    return new MeterName(metric, labels);
+  }
+
+  String name() {
+    return metric.definition().name();
+  }
+
+  // Written out because they are called while the agent starts: the methods that Java generates for
+  // records are compiled at their first call, which is slow.
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof MeterName that
+        && metric.equals(that.metric)
+        && labels.equals(that.labels);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * name().hashCode() + labels.hashCode();
+  }
+}

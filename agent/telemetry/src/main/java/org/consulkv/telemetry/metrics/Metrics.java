@@ -1,0 +1,58 @@
+package org.consulkv.telemetry.metrics;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+/// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
+/// recording is fast, but looking them up is slow.
+///
+/// Micrometer is not used, because dashboards depend on Consul's names and units, and on its JSON
+/// format with intervals of ten seconds.
+///
+/// Threading: thread-safe.
+public interface Metrics {
+  /// The counter with these values of its labels, in the order of the declaration.
+  Counter counter(CounterMetric metric, String... labels);
+
+  /// The sample with these values of its labels, in the order of the declaration.
+  Sample sample(SampleMetric metric, String... labels);
+
+  /// Registers a gauge whose value is read whenever metrics are read. The gauge is omitted while
+  /// its value is NaN.
+  void gauge(GaugeMetric metric, DoubleSupplier value, String... labels);
+
+  /// Registers gauges whose one label has changing values. The caller bounds their number.
+  ///
+  /// @param values by the value of the label; read whenever metrics are read
+  void gauges(GaugeMetric metric, Supplier<Map<String, Double>> values);
+
+  MetricsDump dump();
+
+  /// Selected metrics of the last hour, whatever the filters of the configuration.
+  MetricsHistory history();
+
+  /// The metrics in Prometheus' text format, version 0.0.4; empty while the retention time is zero.
+  Optional<String> prometheus();
+
+  /// Counts events.
+  ///
+  /// Threading: thread-safe, contention-free.
+  interface Counter {
+    void add(long amount);
+  }
+
+  /// Records durations or sizes.
+  ///
+  /// Threading: thread-safe, contention-free.
+  interface Sample {
+    /// Records a duration in nanoseconds, which is reported in milliseconds.
+    void record(long nanos);
+
+    /// Records a plain number, such as a size, which is reported unchanged.
+    default void recordValue(long value) {
+      record(Math.multiplyExact(value, 1_000_000));
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.telemetry.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,178 @@
+package org.consulkv.telemetry.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consulkv.telemetry.metrics.Metric.Definition;
+import org.consulkv.testkit.docs.GeneratedPage;
+import org.junit.jupiter.api.Test;
+
+/// Generates the reference of the metrics from their declarations.
+class MetricsReferenceTest {
+  private static final Path PAGE = Path.of("../../docs/reference/metrics.md");
+
+  private static final List<Metric> METRICS =
+      Stream.<Metric[]>of(CounterMetric.values(), SampleMetric.values(), GaugeMetric.values())
+          .flatMap(Stream::of)
+          .sorted(
+              Comparator.comparing(
+                  metric -> metric.definition().name(), String.CASE_INSENSITIVE_ORDER))
+          .toList();
+
+  /// @param names a regular expression for the first part of the names
+  private record Topic(String heading, String names, String note) {
+    boolean includes(Metric metric) {
+      return metric.definition().name().matches("(" + names + ")(\\..*)?");
+    }
+  }
+
+  private static final List<Topic> TOPICS =
+      List.of(
+          new Topic(
+              "Health of the servers", "autopilot|server|members", "Only servers report these."),
+          new Topic(
+              "Callers",
+              "callers",
+              "Each server reports [its heaviest callers](load.md#callers), and the sum of the rest"
+                  + " as `other`."),
+          new Topic("Stored data", "state", "Each server reports its own copy."),
+          new Topic(
+              "Keys, sessions, catalog and queries",
+              "kv|kvs|txn|session|session_ttl|catalog|health|prepared-query",
+              "After 2,000 series of `catalog.service.*`, further services and tags are counted"
+                  + " without labels."),
+          new Topic(
+              "HTTP and DNS",
+              "api|dns|client\\.api|client\\.rpc\\.error|cache",
+              "The label `path` names the route, such as `v1_kv_` for all paths under `/v1/kv/`."),
+          new Topic(
+              "Views and last known answers",
+              "views|last_known",
+              "Only client agents keep [views](views.md) and [last known answers](outage.md)."),
+          new Topic(
+              "Calls between agents",
+              "rpc|client\\.rpc(?!\\.error)",
+              "The label `limit_type` is `global/read` or `global/write`."),
+          new Topic(
+              "Raft",
+              "raft",
+              "Only servers report these. The label `peer_id` is the ID of a follower."),
+          new Topic(
+              "Applied commands",
+              "fsm",
+              "Every server applies every command. Commands that share a log entry get equal shares"
+                  + " of its time."),
+          new Topic(
+              "Tasks of the leader",
+              "leader|removal_brake|snapshot_agent",
+              "Only servers of secondary datacenters report `leader.replication.*`. The status is 0"
+                  + " on followers."),
+          new Topic(
+              "Access control and certificates",
+              "acl|audit|agent\\.tls|mesh|leaf-certs",
+              "The agent that receives an HTTP request measures its duration."),
+          new Topic(
+              "Background tasks",
+              "agent\\.task",
+              "A failed task is retried. Failures are normal while there is no leader."),
+          new Topic("Gossip", "memberlist|serf", "The label `network` is `lan` or `wan`."),
+          new Topic(
+              "Machine",
+              "host",
+              "These need `telemetry.enable_host_metrics`, and are measured every ten seconds. The"
+                  + " label `path` is the data directory."),
+          new Topic(
+              "Process",
+              "runtime|version|overflow",
+              "The names are those of Consul, and the values are the closest ones that the JVM"
+                  + " has."));
+
+  private static final String INTRODUCTION =
+      """
+      <!-- Generated from the declarations of Metric: mvn test -pl agent/telemetry -am -Dtest=MetricsReferenceTest \
+      -Dsurefire.failIfNoSpecifiedTests=false -Dgenerate=true -->
+      # Metrics
+
+      This page lists every metric of an agent. [Compatibility](compatibility.md#metrics) names those of Consul that are
+      missing.
+
+      `GET /v1/agent/metrics` returns the last completed interval of ten seconds as JSON. With `?format=prometheus`, it
+      returns the text format of Prometheus, if you set `telemetry.prometheus_retention_time`. The
+      [keys of `telemetry`](configuration.md#telemetry) also filter metrics and change the prefix `consul`.
+
+      | type | in JSON | in Prometheus |
+      | --- | --- | --- |
+      | counter | count, sum and rate of the interval | a counter: the total since the start |
+      | sample | count, sum, minimum, maximum, mean and deviation of the interval | a summary: `_sum` and `_count` since the start, and the quantiles 0.5, 0.9 and 0.99 of the last 10 to 20 seconds |
+      | gauge | the value at the end of the interval | a gauge: the current value |
+
+      Counters and samples appear once they have a value. If the Prometheus format or a
+      [collector](../guides/monitoring.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
+      prefix, as in `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
+      Without either, and without that setting, the JSON repeats the gauges `runtime.*` with the machine's host name.
+
+      On Linux, the format of Prometheus also has its usual metrics of a process, without prefix or filter:
+      `process_cpu_seconds_total`, `process_resident_memory_bytes`, `process_virtual_memory_bytes`, `process_open_fds`,
+      `process_max_fds` and `process_start_time_seconds`.
+
+      The tables show each name in JSON and, below it, in Prometheus.
+      """;
+
+  @Test
+  void thePageDescribesEveryMetric() throws IOException {
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    for (Topic topic : TOPICS) {
+      page.append("\n## ").append(topic.heading()).append("\n\n").append(topic.note());
+      page.append(
+          "\n\n| name | type | unit | labels | meaning |\n| --- | --- | --- | --- | --- |\n");
+      METRICS.stream().filter(topic::includes).forEach(metric -> page.append(row(metric)));
+    }
+
+    GeneratedPage.check(PAGE, page.toString());
+  }
+
+  @Test
+  void everyMetricHasOneTopicAndAMeaning() {
+    assertThat(METRICS)
+        .allSatisfy(metric -> {
+          assertThat(TOPICS).filteredOn(topic -> topic.includes(metric)).hasSize(1);
+          assertThat(metric.definition().meaning()).matches("[^\\\\\\n|]+\\.");
+        });
+  }
+
+  @Test
+  void namesAreUniqueInPrometheus() {
+    assertThat(METRICS)
+        .filteredOn(metric -> !metric.equals(SampleMetric.OVERFLOW))
+        .extracting(metric -> PrometheusText.nameOf(metric.definition().name()))
+        .doesNotHaveDuplicates();
+  }
+
+  private static String row(Metric metric) {
+    Definition definition = metric.definition();
+    String name = "consul." + definition.name();
+    String type =
+        switch (metric) {
+          case CounterMetric _ -> "counter";
+          case SampleMetric _ -> "sample";
+          case GaugeMetric _ -> "gauge";
+        };
+    String labels =
+        definition.labels().stream()
+            .map(label -> "`" + label + "`")
+            .collect(Collectors.joining(", "));
+    return String.join(
+            " | ",
+            "| `" + name + "`<br>`" + PrometheusText.nameOf(name) + "`",
+            type,
+            definition.unit(),
+            labels,
+            definition.meaning())
+        + " |\n";
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.telemetry.metrics;
+
+import org.jspecify.annotations.NullMarked;
