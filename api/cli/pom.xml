@@ -10,6 +10,10 @@
   <artifactId>consul-kv-cli</artifactId>
   <description>The consul command line</description>
 
+  <properties>
+    <test.jar.phase>package</test.jar.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

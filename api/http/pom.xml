@@ -11,6 +11,10 @@
   <name>consul-kv-http</name>
   <description>The HTTP API: listener, routes, JSON, blocking-query parameters and headers</description>
 
+  <properties>
+    <test.jar.phase>package</test.jar.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

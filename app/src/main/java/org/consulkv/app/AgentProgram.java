@@ -138,7 +138,7 @@ final class AgentProgram {
 
   private static RunningAgent start(
       LoadedConfig loaded, SecureMode secure, AgentDependencies dependencies) {
-    RunningAgent agent = RunningAgent.start(loaded, dependencies);
+    RunningAgent agent = RunningAgent.start(loaded, dependencies, Extensions.ofAgent());
     try {
       secure.createTokens(agent, dependencies.timers());
       return agent;

@@ -63,7 +63,11 @@ public final class Main {
             new FileOutputStream(FileDescriptor.err),
             showsProgress ? Duration.ofSeconds(1) : null);
     terminal.setScreen(Boolean.getBoolean("consul.screen"));
-    return new Cli(VERSION, new AgentCommands()).run(args, terminal);
+    return cli().run(args, terminal);
+  }
+
+  static Cli cli() {
+    return new Cli(VERSION, new AgentCommands(), Extensions.ofCommandLine());
   }
 
   private Main() {}

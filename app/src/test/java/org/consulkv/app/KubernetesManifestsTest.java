@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.app.FakeKubelet.Pod;
-import org.consulkv.cli.Cli;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.Programs;
 import org.consulkv.testkit.tier.ProgramTier;
@@ -229,7 +228,7 @@ class KubernetesManifestsTest {
             folder.resolve("secrets/management.token").toString());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int status =
-        new Cli(Main.VERSION, new AgentCommands())
+        Main.cli()
             .run(
                 List.of(line.split(" ", -1)),
                 environment,

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.consulkv.cli.Cli;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,7 +92,7 @@ class MigrationGuideTest {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     int status =
-        new Cli(Main.VERSION, new AgentCommands())
+        Main.cli()
             .run(
                 words.subList(1, words.size()),
                 Map.of("CONSUL_HTTP_TOKEN", TOKEN, "CONSUL_FROM_TOKEN", TOKEN),

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.consulkv.cli.Cli;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
@@ -128,7 +127,7 @@ class MigrationTest {
                     .replace("new:8500", "127.0.0.1:" + port)
                     .replace("=10s", "=50ms"))
             .toList();
-    return new Cli(Main.VERSION, new AgentCommands())
+    return Main.cli()
         .run(words, Map.of("CONSUL_HTTP_TOKEN", token, "CONSUL_FROM_TOKEN", TOKEN), in, out, out);
   }
 

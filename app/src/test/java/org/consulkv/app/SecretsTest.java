@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import org.consulkv.cli.Cli;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.oidc.FakeOidcProvider;
@@ -212,7 +211,7 @@ class SecretsTest {
   }
 
   private int debug(AgentProcess agent) {
-    return new Cli(Main.VERSION, new AgentCommands())
+    return Main.cli()
         .run(
             List.of(
                 "debug", "-duration=10s", "-interval=5s", "-output=" + folder.resolve("out/debug")),

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.consulkv.cli.Cli;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
@@ -124,7 +123,7 @@ class SwitchPauseTest {
           }
         };
     int status =
-        new Cli(Main.VERSION, new AgentCommands())
+        Main.cli()
             .run(
                 List.of("migrate", "switch", "-timeout=60s", from, flag),
                 Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + ours.port, "PATH", "/usr/bin:/bin"),

@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.consulkv.cli.Cli;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
@@ -103,7 +102,7 @@ class SwitchRefusalsTest {
       TestAgent server, String from, ByteArrayOutputStream out) {
     return CompletableFuture.supplyAsync(
         () ->
-            new Cli(Main.VERSION, new AgentCommands())
+            Main.cli()
                 .run(
                     List.of("migrate", "switch", from, "-timeout=60s"),
                     Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + server.port),

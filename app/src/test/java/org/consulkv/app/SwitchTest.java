@@ -16,7 +16,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.consulkv.cli.Cli;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
@@ -298,7 +297,7 @@ class SwitchTest {
             "PATH",
             "/usr/bin:/bin");
     int status =
-        new Cli(Main.VERSION, new AgentCommands())
+        Main.cli()
             .run(List.of(words), environment, new ByteArrayInputStream(new byte[0]), out, out);
     return status + " " + out.toString(UTF_8);
   }

@@ -18,7 +18,6 @@ import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
-import org.consulkv.cli.Cli;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
@@ -96,7 +95,8 @@ final class TestAgent implements AutoCloseable {
                 this::load,
                 new SystemClock(),
                 timers,
-                randomSource));
+                randomSource),
+            Extensions.ofAgent());
     http = HttpServer.start(agent);
     agent.awaitStart();
     ConsulAgents.serve(agent);
@@ -208,7 +208,7 @@ final class TestAgent implements AutoCloseable {
     List<String> line = new ArrayList<>(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int status =
-        new Cli(Main.VERSION, new AgentCommands())
+        Main.cli()
             .run(
                 line,
                 Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + port),

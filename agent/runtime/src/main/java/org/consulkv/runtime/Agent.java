@@ -91,6 +91,9 @@ public interface Agent extends AutoCloseable {
   /// The TLS settings of calls between agents.
   AgentTls tls();
 
+  /// The extensions that this agent was started with.
+  List<Extension> extensions();
+
   /// Issues certificates to services.
   ServiceIdentities identities();
 

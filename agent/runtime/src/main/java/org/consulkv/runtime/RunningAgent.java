@@ -66,6 +66,7 @@ public final class RunningAgent implements Agent {
   private static final Logger SERVER_LOG = LoggerFactory.getLogger("agent.server");
 
   private final AgentDependencies dependencies;
+  private final List<Extension> extensions;
   private final ClusterNode node;
   private final LocalServices local;
   private final List<Runnable> leavePlan;
@@ -88,6 +89,7 @@ public final class RunningAgent implements Agent {
   private RunningAgent(
       LoadedConfig loaded,
       AgentDependencies dependencies,
+      List<Extension> extensions,
       AgentMetrics metrics,
       ClusterMembership cluster,
       ClusterNode node,
@@ -98,6 +100,7 @@ public final class RunningAgent implements Agent {
     AgentConfig config = loaded.config();
     this.loaded = loaded;
     this.dependencies = dependencies;
+    this.extensions = List.copyOf(extensions);
     this.node = node;
     this.local = local;
     this.ended = ended;
@@ -153,26 +156,28 @@ public final class RunningAgent implements Agent {
   /// A server is still loading its files on return: open the listeners, then call [#awaitStart].
   ///
   /// @throws AgentException if it cannot start; everything that was started is stopped then
-  public static RunningAgent start(LoadedConfig loaded, AgentDependencies dependencies) {
+  public static RunningAgent start(
+      LoadedConfig loaded, AgentDependencies dependencies, List<Extension> extensions) {
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     Thread.setDefaultUncaughtExceptionHandler(new UncaughtFailures(() -> ended.complete(1)));
-    return assemble(loaded, dependencies, AgentNetwork.DEDICATED, ended);
+    return assemble(loaded, dependencies, extensions, AgentNetwork.DEDICATED, ended);
   }
 
   /// Like [#start], in the process of another application: changes no global state.
-  public static RunningAgent startEmbedded(LoadedConfig loaded, AgentDependencies dependencies) {
-    return startEmbedded(loaded, dependencies, AgentNetwork.DEDICATED);
-  }
-
-  /// Starts one of many agents in a process.
+  ///
+  /// @param network [AgentNetwork#DEDICATED], unless many agents share their threads
   public static RunningAgent startEmbedded(
-      LoadedConfig loaded, AgentDependencies dependencies, AgentNetwork network) {
-    return assemble(loaded, dependencies, network, new CompletableFuture<>());
+      LoadedConfig loaded,
+      AgentDependencies dependencies,
+      List<Extension> extensions,
+      AgentNetwork network) {
+    return assemble(loaded, dependencies, extensions, network, new CompletableFuture<>());
   }
 
   private static RunningAgent assemble(
       LoadedConfig loaded,
       AgentDependencies given,
+      List<Extension> extensions,
       AgentNetwork network,
       CompletableFuture<Integer> ended) {
     AgentConfig config = loaded.config();
@@ -209,6 +214,7 @@ public final class RunningAgent implements Agent {
           new RunningAgent(
               loaded,
               dependencies,
+              extensions,
               metrics,
               cluster,
               node,
@@ -218,6 +224,11 @@ public final class RunningAgent implements Agent {
       rollback.add(agent.identities::close);
       rollback.add(agent.views::close);
       rollback.add(agent.lastKnown::close);
+      extensions.forEach(extension -> rollback.add(extension::close));
+      for (Extension extension : extensions) {
+        extension.start(
+            agent, dependencies.clock(), dependencies.timers(), dependencies.randomSource());
+      }
       agent.registerGauges();
       var _ = cluster.nameLost().thenRun(agent::nameLost);
       rollback.commit();
@@ -383,6 +394,11 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
+  public List<Extension> extensions() {
+    return extensions;
+  }
+
+  @Override
   public ServiceIdentities identities() {
     return identities;
   }
@@ -490,6 +506,7 @@ public final class RunningAgent implements Agent {
     SERVER_LOG.info("shutting down server");
     lastKnown.close();
     views.close();
+    extensions.reversed().forEach(Extension::close);
     takeover.ifPresent(it -> it.monitor().close());
     identities.close();
     local.close();

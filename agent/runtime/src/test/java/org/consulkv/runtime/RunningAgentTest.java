@@ -25,6 +25,7 @@ import org.consulkv.environment.Version;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.Member;
+import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
@@ -251,7 +252,9 @@ class RunningAgentTest {
 
     assertThatThrownBy(
             () -> {
-              try (RunningAgent agent = RunningAgent.startEmbedded(load(), dependencies)) {
+              try (RunningAgent agent =
+                  RunningAgent.startEmbedded(
+                      load(), dependencies, List.of(), AgentNetwork.DEDICATED)) {
                 agent.awaitStart();
               }
             })
@@ -303,7 +306,8 @@ class RunningAgentTest {
                 timers,
                 new SystemRandomSource(),
                 _ -> true,
-                tokensCreated));
+                tokensCreated),
+            List.of());
     agent.awaitStart();
     return agent;
   }

@@ -19,8 +19,8 @@ import org.consulkv.cli.excluded.ExcludedCommands;
 public final class Cli {
   private final CommandTable commands;
 
-  public Cli(ProgramVersion version, AgentRuntime agent) {
-    this.commands = new CommandTable(version, agent);
+  public Cli(ProgramVersion version, AgentRuntime agent, List<CommandExtension> extensions) {
+    this.commands = new CommandTable(version, agent, extensions);
   }
 
   /// Runs one command line.
@@ -47,10 +47,10 @@ public final class Cli {
 
   /// Runs `consul help COMMAND`, which never runs the command.
   private int help(List<String> words, Terminal terminal) {
-    int length = CommandTable.nameLength(words);
+    int length = commands.nameLength(words);
     String name = String.join(" ", words.subList(0, length));
     if (length < words.size()
-        && !CommandTable.NAMES.contains(name)
+        && !commands.names().contains(name)
         && !words.get(length).equals("help")) {
       return printHelp(
           name, words, length == 0 ? ExitCode.UNKNOWN_COMMAND : ExitCode.FAILED, terminal);
@@ -60,16 +60,16 @@ public final class Cli {
   }
 
   private int dispatch(List<String> args, Terminal terminal) {
-    int group = CommandTable.nameLength(args);
+    int group = commands.nameLength(args);
     if (args.indexOf("help") == group
-        && !CommandTable.NAMES.contains(String.join(" ", args.subList(0, group)))) {
+        && !commands.names().contains(String.join(" ", args.subList(0, group)))) {
       List<String> words = new ArrayList<>(args);
       words.remove(group);
       return help(words, terminal);
     }
-    int length = CommandTable.nameLength(args);
+    int length = commands.nameLength(args);
     if (length < args.size()
-        && !CommandTable.NAMES.contains(String.join(" ", args.subList(0, length)))) {
+        && !commands.names().contains(String.join(" ", args.subList(0, length)))) {
       String refusal = ExcludedCommands.refusal(String.join(" ", args.subList(0, length + 1)));
       if (refusal != null) {
         return terminal.fail(refusal);
@@ -118,7 +118,7 @@ public final class Cli {
       terminal.print(help);
       return ExitCode.OK;
     }
-    int length = CommandTable.nameLength(args);
+    int length = commands.nameLength(args);
     if (length < args.size() && !args.get(length).startsWith("-")) {
       terminal.error(unknownCommand(name, args.get(length)));
       terminal.error("");
@@ -127,9 +127,9 @@ public final class Cli {
     return status;
   }
 
-  private static String unknownCommand(String group, String word) {
+  private String unknownCommand(String group, String word) {
     String error = "Error: unknown command \"" + word + "\"";
-    return CommandSuggestions.nearest(word, CommandTable.subcommands(group))
+    return CommandSuggestions.nearest(word, commands.subcommands(group))
         .map(nearest -> error + "; did you mean \"" + nearest + "\"?")
         .orElse(error);
   }

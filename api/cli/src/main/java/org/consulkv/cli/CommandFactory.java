@@ -82,7 +82,7 @@ import org.jspecify.annotations.Nullable;
 /// Creates every command but `agent`. Java loads the classes of all of them when it verifies this
 /// one, so an agent must not use it.
 record CommandFactory(ProgramVersion version, AgentRuntime agent) {
-  /// @param name one of [CommandTable#NAMES]
+  /// @param name one of [CommandTable#names] that is in no extension
   @Nullable Command create(String name) {
     return switch (name) {
       case "force-leave" -> new ForceLeave();

@@ -1,6 +1,8 @@
 package org.consulkv.cli;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.consulkv.cli.agent.AgentCommand;
@@ -11,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// All commands by name. Only the requested command is created, which keeps the start fast.
 final class CommandTable {
-  /// The commands that exist. The help, completion and the reference are derived from this list,
-  /// and a command that is not in it cannot be run.
-  static final List<String> NAMES =
+  /// The commands that are in no extension.
+  private static final List<String> BUILT_IN =
       List.of(
           "acl auth-method create",
           "acl auth-method delete",
@@ -139,10 +140,31 @@ final class CommandTable {
 
   private final ProgramVersion version;
   private final AgentRuntime agent;
+  private final List<CommandExtension> extensions;
+  private final List<String> names = new ArrayList<>(BUILT_IN);
 
-  CommandTable(ProgramVersion version, AgentRuntime agent) {
+  CommandTable(ProgramVersion version, AgentRuntime agent, List<CommandExtension> extensions) {
+    this.extensions = extensions;
+    for (CommandExtension extension : extensions) {
+      names.addAll(extension.names());
+    }
     this.version = version;
     this.agent = agent;
+  }
+
+  /// The commands that exist. The help, completion and the reference are derived from this list,
+  /// and a command that is not in it cannot be run.
+  List<String> names() {
+    return names;
+  }
+
+  /// Returns the summary of a group of an extension, or null.
+  @Nullable String groupSummary(String name) {
+    return extensions.stream()
+        .map(it -> it.groups().get(name))
+        .filter(Objects::nonNull)
+        .findAny()
+        .orElse(null);
   }
 
   /// Returns a new command, or null if the name is that of a group or unknown.
@@ -150,16 +172,21 @@ final class CommandTable {
     if (name.equals("agent")) {
       return new AgentCommand(agent);
     }
-    return NAMES.contains(name) ? new CommandFactory(version, agent).create(name) : null;
+    for (CommandExtension extension : extensions) {
+      if (extension.names().contains(name)) {
+        return extension.create(name, agent);
+      }
+    }
+    return BUILT_IN.contains(name) ? new CommandFactory(version, agent).create(name) : null;
   }
 
   /// Returns the last words of the commands and groups directly below a name, sorted.
   ///
   /// @param name empty for the program itself
-  static List<String> subcommands(String name) {
+  List<String> subcommands(String name) {
     String prefix = name.isEmpty() ? "" : name + " ";
     Set<String> words = new TreeSet<>();
-    for (String command : NAMES) {
+    for (String command : names) {
       if (command.startsWith(prefix)) {
         int end = command.indexOf(' ', prefix.length());
         words.add(command.substring(prefix.length(), end < 0 ? command.length() : end));
@@ -169,7 +196,7 @@ final class CommandTable {
   }
 
   /// Returns how many of the leading arguments are the name of a command or group; 0 for none.
-  static int nameLength(List<String> args) {
+  int nameLength(List<String> args) {
     int length = 0;
     while (length < args.size() && exists(args.subList(0, length + 1))) {
       length++;
@@ -177,10 +204,10 @@ final class CommandTable {
     return length;
   }
 
-  private static boolean exists(List<String> words) {
+  private boolean exists(List<String> words) {
     String name = String.join(" ", words);
     String prefix = name + " ";
-    for (String command : NAMES) {
+    for (String command : names) {
       if (command.equals(name) || command.startsWith(prefix)) {
         return true;
       }

@@ -67,21 +67,21 @@ final class Completer {
 
   private List<String> candidates(List<String> before, String start, Terminal terminal) {
     if (!before.isEmpty() && before.getFirst().equals("help")) {
-      return CommandTable.subcommands(String.join(" ", before.subList(1, before.size())));
+      return commands.subcommands(String.join(" ", before.subList(1, before.size())));
     }
-    int length = CommandTable.nameLength(before);
+    int length = commands.nameLength(before);
     String name = String.join(" ", before.subList(0, length));
     List<String> rest = before.subList(length, before.size());
     if (!start.startsWith("-")) {
       if (before.isEmpty()) {
-        return Stream.concat(CommandTable.subcommands("").stream(), Stream.of("help"))
+        return Stream.concat(commands.subcommands("").stream(), Stream.of("help"))
             .sorted()
             .toList();
       }
       if (commands.find(name) instanceof ClientCommand client && expectsKey(client, rest)) {
         return KeyCompletion.names(client, start, terminal);
       }
-      return rest.isEmpty() ? CommandTable.subcommands(name) : List.of();
+      return rest.isEmpty() ? commands.subcommands(name) : List.of();
     }
     if (before.isEmpty()) {
       return List.copyOf(HelpPages.programOptions().keySet());

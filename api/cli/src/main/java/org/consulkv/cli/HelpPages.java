@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
@@ -43,7 +44,7 @@ final class HelpPages {
       return command.describe();
     }
     List<String> examples = new ArrayList<>();
-    for (String word : CommandTable.subcommands(name)) {
+    for (String word : commands.subcommands(name)) {
       examples.add(description(name + " " + word).examples().getFirst());
     }
     return new CommandHelp(
@@ -56,7 +57,7 @@ final class HelpPages {
   /// Returns the summaries of the subcommands by their last word.
   Map<String, String> subcommands(String name) {
     Map<String, String> summaries = new LinkedHashMap<>();
-    for (String word : CommandTable.subcommands(name)) {
+    for (String word : commands.subcommands(name)) {
       String full = (name + " " + word).strip();
       Command command = commands.find(full);
       summaries.put(word, command == null ? groupSummary(full) : command.describe().summary());
@@ -108,7 +109,7 @@ final class HelpPages {
         "consul kv get -help");
   }
 
-  private static String groupSummary(String name) {
+  private String groupSummary(String name) {
     return switch (name) {
       case "acl" -> "Manages access control: tokens, policies, roles and logins";
       case "acl auth-method" -> "Manages auth methods, which verify the identity in a login";
@@ -137,7 +138,7 @@ final class HelpPages {
       case "tls ca" -> "Creates the authority that signs the certificates of agents";
       case "tls cert" -> "Creates certificates that this authority signs";
       case "troubleshoot" -> "Finds out why an agent cannot be reached";
-      default -> throw new IllegalArgumentException("group without a summary: " + name);
+      default -> Objects.requireNonNull(commands.groupSummary(name), name);
     };
   }
 }

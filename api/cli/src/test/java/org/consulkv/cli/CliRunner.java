@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.consulkv.base.release.Release;
 import org.consulkv.cli.acl.AwsSigner;
@@ -34,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 public final class CliRunner {
   static final ProgramVersion VERSION =
       new ProgramVersion("1.2.3", Release.parse("0.4.5 abc 2026-02-03T04:05:06Z"));
+
+  /// Those that `META-INF/services` lists in the test resources of the module whose tests run.
+  static final List<CommandExtension> EXTENSIONS =
+      ServiceLoader.load(CommandExtension.class).stream().map(ServiceLoader.Provider::get).toList();
 
   private final Map<String, String> environment = new HashMap<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -176,7 +181,7 @@ public final class CliRunner {
     err.reset();
     var terminal = new Terminal(environment, new ByteArrayInputStream(in), out, err, progressDelay);
     terminal.setScreen(screen);
-    return new Cli(VERSION, node).run(List.of(args), terminal);
+    return new Cli(VERSION, node, EXTENSIONS).run(List.of(args), terminal);
   }
 
   public String out() {

@@ -76,6 +76,7 @@ import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.acl.Authenticator;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.Extension;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.blocking.QueryEvaluator;
 import org.consulkv.server.engine.blocking.WaitTimes;
@@ -315,6 +316,11 @@ public final class HttpServer implements AutoCloseable {
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     addAcl(agent, reading, routes);
+    for (Extension extension : agent.extensions()) {
+      if (extension instanceof ApiExtension api) {
+        api.addRoutes(routes, reading);
+      }
+    }
   }
 
   private static void addAcl(Agent agent, ReadHandler reading, Routes routes) {

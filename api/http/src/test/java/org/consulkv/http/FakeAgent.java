@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
@@ -78,6 +80,11 @@ final class FakeAgent implements Agent {
   private final Views views;
   private final Registrations registrations;
   private final ServiceIdentities identities;
+
+  /// Those that `META-INF/services` lists in the test resources of the module whose tests run.
+  private final List<Extension> extensions =
+      ServiceLoader.load(Extension.class).stream().map(ServiceLoader.Provider::get).toList();
+
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
   private final AtomicLong lamportTime = new AtomicLong(1);
   private final UserEvents events =
@@ -155,6 +162,7 @@ final class FakeAgent implements Agent {
                 return List.of(); // it issues no tickets
               }
             }));
+    extensions.forEach(extension -> extension.start(this, clock, timers, randomSource));
   }
 
   /// Access control is enabled where the server has it.
@@ -218,6 +226,11 @@ final class FakeAgent implements Agent {
   @Override
   public AgentTls tls() {
     throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public List<Extension> extensions() {
+    return extensions;
   }
 
   @Override
@@ -404,7 +417,9 @@ final class FakeAgent implements Agent {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    extensions.reversed().forEach(Extension::close);
+  }
 
   /// Delivers an event as a pool of one member does.
   private CompletableFuture<Void> loopBack(UserEvent event) {

@@ -261,6 +261,7 @@ final class RunningApi implements AutoCloseable {
   @Override
   public void close() {
     http.close();
+    agent.close();
     server.close();
     log.close();
     timers.close();

@@ -26,6 +26,7 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
+import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
@@ -79,7 +80,9 @@ public final class EmbeddedAgent implements AutoCloseable {
                   timers,
                   random,
                   builder.reachable,
-                  CompletableFuture.completedStage(null)));
+                  CompletableFuture.completedStage(null)),
+              List.of(),
+              AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
       HttpServer http = HttpServer.start(agent);
       stopActions.push(http::close);

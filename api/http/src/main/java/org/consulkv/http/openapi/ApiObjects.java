@@ -74,7 +74,7 @@ final class ApiObjects {
     }
   }
 
-  /// Returns null for a type that is not a named object.
+  /// Returns null for a type that is not a named object, or that an extension defines.
   static @Nullable Definition define(ApiType type) {
     return switch (type) {
       case ANY, OBJECT, STRING, BOOL, FLAG, INT, UINT64, NUMBER, BASE64, TEXT, BYTES -> null;
@@ -300,7 +300,7 @@ final class ApiObjects {
     };
   }
 
-  private static Definition mapped(JsonMapping<?>... variants) {
+  static Definition mapped(JsonMapping<?>... variants) {
     return new Definition(List.of(variants), new ArrayList<>(), new LinkedHashMap<>());
   }
 

@@ -20,9 +20,15 @@ import org.consulkv.http.schema.Schema;
 final class OpenApiDocument {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-  private final Schemas schemas = new Schemas();
+  private final Routes routes;
+  private final Schemas schemas;
 
-  ObjectNode build(Routes routes) {
+  OpenApiDocument(Routes routes) {
+    this.routes = routes;
+    schemas = new Schemas(routes);
+  }
+
+  ObjectNode build() {
     ObjectNode document = JsonNodeFactory.instance.objectNode().put("openapi", "3.1.0");
     document
         .putObject("info")

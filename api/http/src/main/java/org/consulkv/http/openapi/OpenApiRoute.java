@@ -44,6 +44,6 @@ public final class OpenApiRoute {
   }
 
   private static SharedBody encode(Routes routes) {
-    return new SharedBody(new OpenApiDocument().build(routes).toPrettyString().getBytes(UTF_8));
+    return new SharedBody(new OpenApiDocument(routes).build().toPrettyString().getBytes(UTF_8));
   }
 }

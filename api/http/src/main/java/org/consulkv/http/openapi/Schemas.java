@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.http.openapi.ApiObjects.Definition;
+import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Schema;
 import org.consulkv.server.format.json.FieldOption;
@@ -23,9 +24,11 @@ import org.consulkv.server.format.json.MappedField;
 final class Schemas {
   private final Map<ApiType, Definition> objects = new EnumMap<>(ApiType.class);
 
-  Schemas() {
+  Schemas(Routes routes) {
     for (ApiType type : ApiType.values()) {
-      objects.computeIfAbsent(type, ApiObjects::define);
+      JsonMapping<?> ofExtension = routes.definition(type);
+      objects.computeIfAbsent(
+          type, it -> ofExtension == null ? ApiObjects.define(it) : ApiObjects.mapped(ofExtension));
     }
   }
 

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.consulkv.http.schema.ApiType;
+import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ public final class Routes {
   private final Map<String, Route> exact = new HashMap<>();
   private final List<Route> prefixes = new ArrayList<>();
   private final List<Suffixed> suffixed = new ArrayList<>();
+
+  private final Map<ApiType, JsonMapping<?>> objects = new HashMap<>();
 
   /// The route of most requests; looked up first.
   private @Nullable Route preferred;
@@ -59,6 +63,16 @@ public final class Routes {
     Route route = at(template);
     preferred = route;
     return route;
+  }
+
+  /// Defines an object of an extension for the OpenAPI document.
+  public void define(ApiType type, JsonMapping<?> mapping) {
+    objects.put(type, mapping);
+  }
+
+  /// Returns null for a type that no extension has [defined][#define].
+  public @Nullable JsonMapping<?> definition(ApiType type) {
+    return objects.get(type);
   }
 
   public void measure(Metrics metrics, String node) {

@@ -73,7 +73,7 @@ final class LightAgent implements AutoCloseable {
     var identity = new AgentIdentity(random.uuid().toString(), Optional.empty());
     var dependencies =
         new AgentDependencies(identity, new NoLog(), this::load, new SystemClock(), timers, random);
-    agent = RunningAgent.startEmbedded(load(), dependencies, network);
+    agent = RunningAgent.startEmbedded(load(), dependencies, List.of(), network);
     views = agent.views();
     var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());
     key = new Watch<>(reads, new KvReads.Get(Key.of(Fleet.KEY)), timers, failures);

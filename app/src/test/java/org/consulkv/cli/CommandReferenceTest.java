@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class CommandReferenceTest {
   private static final String HEADER =
       """
-      <!-- Generated from the help: mvn test -pl api/cli -am -Dtest=CommandReferenceTest \
+      <!-- Generated from the help: mvn test -pl app -am -Dtest=CommandReferenceTest \
       -Dsurefire.failIfNoSpecifiedTests=false -Dgenerate=true -->
       # Commands
 
@@ -44,7 +44,7 @@ class CommandReferenceTest {
     table("status", HelpPages.exitStatuses());
     AllCommands.names().skip(1).forEach(this::page);
     GeneratedPage.check(
-        Path.of("../../docs/reference/commands.md"), String.join("\n\n", blocks) + "\n");
+        Path.of("../docs/reference/commands.md"), String.join("\n\n", blocks) + "\n");
   }
 
   private void page(String name) {
@@ -54,7 +54,7 @@ class CommandReferenceTest {
       blocks.add(escape(help.summary()) + ".");
     }
     blocks.add("```text\n" + help.usage() + "\n```");
-    boolean group = !name.isEmpty() && !CommandTable.NAMES.contains(name);
+    boolean group = !name.isEmpty() && !AllCommands.TABLE.names().contains(name);
     if (!group) {
       details(help.details());
       blocks.add("```sh\n" + String.join("\n", help.examples()) + "\n```");

@@ -17,7 +17,7 @@ class JsonFormatTest {
           + "|agent|debug|event|force-leave|join|keygen|leave|lock|login|logout|reload|validate";
 
   static Stream<String> readers() {
-    return CommandTable.NAMES.stream()
+    return AllCommands.TABLE.names().stream()
         .filter(name -> !name.matches(ACTIONS) && ExcludedCommands.find(name) == null);
   }
 

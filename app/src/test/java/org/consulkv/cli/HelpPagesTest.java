@@ -36,7 +36,7 @@ class HelpPagesTest {
     assertThat(help.details().lines()).allMatch(line -> line.length() <= 80, "80 columns");
     assertThat(shell.run((name + " -help").strip().split(" "))).isZero();
     assertThat(shell.out().lines()).filteredOn(line -> line.length() > 120).isEmpty();
-    for (String word : CommandTable.subcommands(name)) {
+    for (String word : AllCommands.TABLE.subcommands(name)) {
       assertThat(shell.out()).contains("\n  " + word + "  ");
     }
     assertThat(flags(name)).extracting(Flag::name).doesNotHaveDuplicates();
@@ -62,7 +62,7 @@ class HelpPagesTest {
   }
 
   private static void requireValid(List<String> words) throws FlagError {
-    int length = CommandTable.nameLength(words);
+    int length = AllCommands.TABLE.nameLength(words);
     var command =
         requireNonNull(TABLE.find(String.join(" ", words.subList(0, length))), words::toString);
     assertThat(command.flags().parse(words.subList(length, words.size())))
@@ -72,14 +72,14 @@ class HelpPagesTest {
 
   @Test
   void everyListedCommandExists() {
-    assertThat(CommandTable.NAMES)
+    assertThat(AllCommands.TABLE.names())
         .doesNotHaveDuplicates()
         .allMatch(name -> TABLE.find(name) != null);
   }
 
   @Test
   void marksExactlyTheCommandsThatAreNotAvailable() {
-    for (String name : CommandTable.NAMES) {
+    for (String name : AllCommands.TABLE.names()) {
       assertThat(PAGES.description(name).summary().endsWith("(not available)"))
           .as(name)
           .isEqualTo(ExcludedCommands.find(name) != null);

@@ -4,7 +4,8 @@ import java.util.stream.Stream;
 
 /// The table of commands, for tests that check all of them.
 final class AllCommands {
-  static final CommandTable TABLE = new CommandTable(CliRunner.VERSION, new CliRunner.FakeNode());
+  static final CommandTable TABLE =
+      new CommandTable(CliRunner.VERSION, new CliRunner.FakeNode(), CliRunner.EXTENSIONS);
   static final HelpPages PAGES = new HelpPages(TABLE);
 
   private AllCommands() {}
@@ -17,6 +18,6 @@ final class AllCommands {
   private static Stream<String> from(String name) {
     return Stream.concat(
         Stream.of(name),
-        CommandTable.subcommands(name).stream().flatMap(word -> from((name + " " + word).strip())));
+        TABLE.subcommands(name).stream().flatMap(word -> from((name + " " + word).strip())));
   }
 }

@@ -19,7 +19,7 @@ class FlagEffectTest {
   @Test
   void everyFlagOfEveryCommandIsReportedUntilTheCommandReadsIt() throws FlagError {
     int checked = 0;
-    for (String command : CommandTable.NAMES) {
+    for (String command : AllCommands.TABLE.names()) {
       for (List<Flag> section : flags(command).sections().values()) {
         for (Flag flag : section) {
           FlagSet flags = flags(command);

@@ -64,7 +64,7 @@ class FailureAdviceTest {
 
   /// `acl translate-rules` calls no agent, and the report of `doctor` has a test of its own.
   static Stream<String> commands() {
-    return CommandTable.NAMES.stream()
+    return AllCommands.TABLE.names().stream()
         .filter(name -> !name.equals("acl translate-rules") && !name.equals("doctor"))
         .filter(name -> AllCommands.TABLE.find(name) instanceof ClientCommand);
   }

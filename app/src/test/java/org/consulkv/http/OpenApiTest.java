@@ -127,9 +127,14 @@ class OpenApiTest {
 
   private static Map<Path, String> sources() throws IOException {
     Map<Path, String> sources = new HashMap<>();
-    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        sources.put(file, Files.readString(file));
+    for (Path folder : List.of(Path.of("../api/http"), Path.of("../extensions"))) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file :
+            files
+                .filter(it -> it.toString().matches(".*/src/main/java/.*/(http|routes)/.*java"))
+                .toList()) {
+          sources.put(file, Files.readString(file));
+        }
       }
     }
     return sources;

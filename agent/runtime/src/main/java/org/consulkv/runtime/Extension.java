@@ -1,0 +1,30 @@
+package org.consulkv.runtime;
+
+import org.consulkv.ports.Clock;
+import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.Timers;
+
+/// A feature that only some users need, such as the service mesh. It lives in `extensions/`, and an
+/// agent works without it. The program that assembles an agent creates its extensions, and passes
+/// them to [RunningAgent#start].
+///
+/// An extension that has routes implements `ApiExtension` of the module `http`, and one that has
+/// commands also has a `CommandExtension` of the module `cli`. Its tables and log commands stay in
+/// the module `state`, because every server must apply every command.
+///
+/// An object belongs to one agent. Every agent creates all extensions, so the constructor must do
+/// nothing, and [#start] should load only the classes that the configuration asks for.
+///
+/// Threading: started and closed by the thread that runs the agent.
+public interface Extension extends AutoCloseable {
+  /// Adds operations, capabilities and tasks to an agent that is assembled, and does not serve
+  /// clients yet. Extensions start in the order of their list.
+  ///
+  /// @throws org.consulkv.environment.AgentException if the agent must not start
+  default void start(Agent agent, Clock clock, Timers timers, RandomSource random) {}
+
+  /// Stops the tasks, before the agent's own components stop. Also called if [#start] has failed,
+  /// or was not reached.
+  @Override
+  default void close() {}
+}

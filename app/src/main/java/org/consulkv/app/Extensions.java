@@ -1,0 +1,19 @@
+package org.consulkv.app;
+
+import java.util.List;
+import org.consulkv.cli.CommandExtension;
+import org.consulkv.runtime.Extension;
+
+/// The extensions of the distribution, which always contains all of them.
+final class Extensions {
+  private Extensions() {}
+
+  /// Creates those of one agent. An extension comes after the ones that it uses.
+  static List<Extension> ofAgent() {
+    return List.of();
+  }
+
+  static List<CommandExtension> ofCommandLine() {
+    return List.of();
+  }
+}
