@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.DnsServer;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.AgentIdentity;
@@ -45,7 +45,7 @@ final class AgentProgram {
   private AgentProgram() {}
 
   /// @return the exit status
-  /// @throws org.consulkv.config.ConfigException if the configuration has errors
+  /// @throws org.consulkv.config.source.ConfigException if the configuration has errors
   static int run(SecureMode secure, OutputStream out, OutputStream err) {
     PrintStream stdout = new PrintStream(out, true, UTF_8);
     PrintStream stderr = new PrintStream(err, true, UTF_8);

@@ -5,10 +5,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.ListenAddress;
-import org.consulkv.config.PortConfig;
+import org.consulkv.config.address.ListenAddress;
+import org.consulkv.config.cluster.AddressConfig;
+import org.consulkv.config.cluster.PortConfig;
 import org.consulkv.environment.Version;
 import org.consulkv.membership.pool.ClusterMembership;
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.membership.autojoin.AddressDiscovery;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.testkit.machine.Await;

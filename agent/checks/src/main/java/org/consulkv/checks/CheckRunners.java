@@ -5,7 +5,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.checks.Prober.ProberFactory;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
+import org.consulkv.checks.probe.Prober;
+import org.consulkv.checks.probe.Prober.ProberFactory;
+import org.consulkv.checks.probe.network.CheckTls;
+import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.checks.schedule.AliasCheck;
+import org.consulkv.checks.schedule.AliasSource;
+import org.consulkv.checks.schedule.CheckListener;
+import org.consulkv.checks.schedule.GracePeriod;
+import org.consulkv.checks.schedule.PeriodicCheck;
+import org.consulkv.checks.schedule.ResultReporter;
+import org.consulkv.checks.schedule.RunningCheck;
+import org.consulkv.checks.schedule.TtlCheck;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -66,7 +79,7 @@ public final class CheckRunners implements AutoCloseable {
     reporter = new ResultReporter(listener, settings.discardOutput());
   }
 
-  /// Creates further runners, which never connect to the [RefusedAddresses], whatever a name
+  /// Creates further runners, which never connect to the `RefusedAddresses`, whatever a name
   /// resolves or a response redirects to. They use no proxy, because it would resolve the names.
   public CheckRunners forRemoteTargets(CheckListener listener, Supplier<CheckTls> tls) {
     return new CheckRunners(
@@ -175,15 +188,4 @@ public final class CheckRunners implements AutoCloseable {
   }
 
   private record Started(CheckDefinition check, GracePeriod grace, RunningCheck runner) {}
-
-  /// A check that was started.
-  ///
-  /// Threading: thread-safe.
-  interface RunningCheck {
-    /// Starts the check; called once. Does nothing after [#stop].
-    void start();
-
-    /// Stops the check. A result that is being reported may still arrive.
-    void stop();
-  }
 }

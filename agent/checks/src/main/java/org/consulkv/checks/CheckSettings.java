@@ -1,6 +1,8 @@
 package org.consulkv.checks;
 
 import java.util.Optional;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
 
 /// The agent's settings for checks.
 ///

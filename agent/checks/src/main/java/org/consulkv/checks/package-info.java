@@ -1,8 +1,6 @@
-/// Health checks: their definitions, their schedule, and one prober for each type.
-///
-/// All network probes share one event loop, because a thread for each check takes several times the
-/// CPU. Each probe opens its own connection, as in Consul, to show whether a new client can
-/// connect.
+/// Runs health checks. `CheckRunners` is the entry point: it takes a definition (`definition`),
+/// chooses a prober for its type (`probe`), runs it on a schedule (`schedule`), and reports its
+/// status and output (`result`).
 @NullMarked
 package org.consulkv.checks;
 

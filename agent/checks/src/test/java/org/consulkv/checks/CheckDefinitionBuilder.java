@@ -3,12 +3,14 @@ package org.consulkv.checks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.result.CheckStatus;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a [CheckDefinition] for a test. All fields are optional; by default, H2PING uses TLS.
 ///
 /// Threading: confined to one thread.
-final class CheckDefinitionBuilder {
+public final class CheckDefinitionBuilder {
   private String id = "";
   private String name = "";
   private String notes = "";
@@ -50,9 +52,9 @@ final class CheckDefinitionBuilder {
   private boolean tlsSkipVerify;
   private String proxyHttp = "";
 
-  CheckDefinitionBuilder() {}
+  public CheckDefinitionBuilder() {}
 
-  CheckDefinitionBuilder(CheckDefinition from) {
+  public CheckDefinitionBuilder(CheckDefinition from) {
     id = from.id();
     name = from.name();
     notes = from.notes();
@@ -95,176 +97,176 @@ final class CheckDefinitionBuilder {
     proxyHttp = from.proxyHttp();
   }
 
-  CheckDefinitionBuilder id(String value) {
+  public CheckDefinitionBuilder id(String value) {
     id = value;
     return this;
   }
 
-  CheckDefinitionBuilder name(String value) {
+  public CheckDefinitionBuilder name(String value) {
     name = value;
     return this;
   }
 
-  CheckDefinitionBuilder serviceId(String value) {
+  public CheckDefinitionBuilder serviceId(String value) {
     serviceId = value;
     return this;
   }
 
-  CheckDefinitionBuilder token(String value) {
+  public CheckDefinitionBuilder token(String value) {
     token = value;
     return this;
   }
 
-  CheckDefinitionBuilder ttl(Duration value) {
+  public CheckDefinitionBuilder ttl(Duration value) {
     ttl = value;
     return this;
   }
 
-  CheckDefinitionBuilder interval(Duration value) {
+  public CheckDefinitionBuilder interval(Duration value) {
     interval = value;
     return this;
   }
 
-  CheckDefinitionBuilder timeout(Duration value) {
+  public CheckDefinitionBuilder timeout(Duration value) {
     timeout = value;
     return this;
   }
 
   /// How many results in a row change the status; zero if not configured.
-  CheckDefinitionBuilder thresholds(int passing, int warning, int critical) {
+  public CheckDefinitionBuilder thresholds(int passing, int warning, int critical) {
     successBeforePassing = passing;
     failuresBeforeWarning = warning;
     failuresBeforeCritical = critical;
     return this;
   }
 
-  CheckDefinitionBuilder outputMaxSize(int value) {
+  public CheckDefinitionBuilder outputMaxSize(int value) {
     outputMaxSize = value;
     return this;
   }
 
-  CheckDefinitionBuilder http(String value) {
+  public CheckDefinitionBuilder http(String value) {
     http = value;
     return this;
   }
 
-  CheckDefinitionBuilder method(String value) {
+  public CheckDefinitionBuilder method(String value) {
     method = value;
     return this;
   }
 
-  CheckDefinitionBuilder header(Map<String, List<String>> value) {
+  public CheckDefinitionBuilder header(Map<String, List<String>> value) {
     header = value;
     return this;
   }
 
-  CheckDefinitionBuilder body(String value) {
+  public CheckDefinitionBuilder body(String value) {
     body = value;
     return this;
   }
 
-  CheckDefinitionBuilder disableRedirects(boolean value) {
+  public CheckDefinitionBuilder disableRedirects(boolean value) {
     disableRedirects = value;
     return this;
   }
 
-  CheckDefinitionBuilder gracePeriod(Duration value) {
+  public CheckDefinitionBuilder gracePeriod(Duration value) {
     gracePeriod = value;
     return this;
   }
 
-  CheckDefinitionBuilder expectStatus(List<Integer> value) {
+  public CheckDefinitionBuilder expectStatus(List<Integer> value) {
     expectStatus = value;
     return this;
   }
 
-  CheckDefinitionBuilder expectBody(String value) {
+  public CheckDefinitionBuilder expectBody(String value) {
     expectBody = value;
     return this;
   }
 
-  CheckDefinitionBuilder rejectBody(String value) {
+  public CheckDefinitionBuilder rejectBody(String value) {
     rejectBody = value;
     return this;
   }
 
-  CheckDefinitionBuilder certificateWarningDays(int value) {
+  public CheckDefinitionBuilder certificateWarningDays(int value) {
     certificateWarningDays = value;
     return this;
   }
 
-  CheckDefinitionBuilder tcp(String value) {
+  public CheckDefinitionBuilder tcp(String value) {
     tcp = value;
     return this;
   }
 
-  CheckDefinitionBuilder tcpUseTls(boolean value) {
+  public CheckDefinitionBuilder tcpUseTls(boolean value) {
     tcpUseTls = value;
     return this;
   }
 
-  CheckDefinitionBuilder udp(String value) {
+  public CheckDefinitionBuilder udp(String value) {
     udp = value;
     return this;
   }
 
-  CheckDefinitionBuilder grpc(String value) {
+  public CheckDefinitionBuilder grpc(String value) {
     grpc = value;
     return this;
   }
 
-  CheckDefinitionBuilder grpcUseTls(boolean value) {
+  public CheckDefinitionBuilder grpcUseTls(boolean value) {
     grpcUseTls = value;
     return this;
   }
 
-  CheckDefinitionBuilder h2ping(String value) {
+  public CheckDefinitionBuilder h2ping(String value) {
     h2ping = value;
     return this;
   }
 
-  CheckDefinitionBuilder h2pingUseTls(boolean value) {
+  public CheckDefinitionBuilder h2pingUseTls(boolean value) {
     h2pingUseTls = value;
     return this;
   }
 
-  CheckDefinitionBuilder args(List<String> value) {
+  public CheckDefinitionBuilder args(List<String> value) {
     args = value;
     return this;
   }
 
-  CheckDefinitionBuilder shell(String value) {
+  public CheckDefinitionBuilder shell(String value) {
     shell = value;
     return this;
   }
 
-  CheckDefinitionBuilder dockerContainerId(String value) {
+  public CheckDefinitionBuilder dockerContainerId(String value) {
     dockerContainerId = value;
     return this;
   }
 
-  CheckDefinitionBuilder osService(String value) {
+  public CheckDefinitionBuilder osService(String value) {
     osService = value;
     return this;
   }
 
-  CheckDefinitionBuilder aliasNode(String value) {
+  public CheckDefinitionBuilder aliasNode(String value) {
     aliasNode = value;
     return this;
   }
 
-  CheckDefinitionBuilder aliasService(String value) {
+  public CheckDefinitionBuilder aliasService(String value) {
     aliasService = value;
     return this;
   }
 
-  CheckDefinitionBuilder tlsSkipVerify(boolean value) {
+  public CheckDefinitionBuilder tlsSkipVerify(boolean value) {
     tlsSkipVerify = value;
     return this;
   }
 
   /// Creates the definition without validating it, see [CheckDefinition#fault].
-  CheckDefinition build() {
+  public CheckDefinition build() {
     return new CheckDefinition(
         id,
         name,

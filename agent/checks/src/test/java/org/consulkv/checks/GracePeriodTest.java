@@ -2,11 +2,15 @@ package org.consulkv.checks;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.consulkv.checks.CheckStatus.CRITICAL;
-import static org.consulkv.checks.CheckStatus.PASSING;
+import static org.consulkv.checks.result.CheckStatus.CRITICAL;
+import static org.consulkv.checks.result.CheckStatus.PASSING;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.checks.schedule.AliasSource;
+import org.consulkv.checks.schedule.CheckListener;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;

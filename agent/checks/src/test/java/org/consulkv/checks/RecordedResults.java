@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.checks.schedule.CheckListener;
 
 /// Records the results of checks. Threading: thread-safe.
-final class RecordedResults implements CheckListener {
-  record Report(String checkId, CheckStatus status, String output) {}
+public final class RecordedResults implements CheckListener {
+  public record Report(String checkId, CheckStatus status, String output) {}
 
   private final LinkedBlockingQueue<Report> reports = new LinkedBlockingQueue<>();
 
@@ -17,7 +20,7 @@ final class RecordedResults implements CheckListener {
   }
 
   /// Returns the next report, and fails if there is none within 20 seconds.
-  Report next() throws InterruptedException {
+  public Report next() throws InterruptedException {
     Report next = reports.poll(20, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("no result was reported");

@@ -6,7 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import org.consulkv.checks.Prober.ProberFactory;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
+import org.consulkv.checks.probe.Prober;
+import org.consulkv.checks.probe.Prober.ProberFactory;
+import org.consulkv.checks.result.CheckResult;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.testkit.time.VirtualTime;
 
 /// Probes in virtual time with configurable durations and results.

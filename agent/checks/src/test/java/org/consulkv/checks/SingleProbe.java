@@ -4,10 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
+import org.consulkv.checks.probe.Prober;
+import org.consulkv.checks.probe.network.CheckTls;
+import org.consulkv.checks.result.CheckResult;
 import org.consulkv.ports.Clock;
 
 /// Runs a real probe once.
-final class SingleProbe implements AutoCloseable {
+public final class SingleProbe implements AutoCloseable {
   private volatile Instant now = Instant.EPOCH;
   private final Clock clock =
       new Clock() {
@@ -24,22 +29,22 @@ final class SingleProbe implements AutoCloseable {
   private final SystemProberFactory probers = new SystemProberFactory(() -> CheckTls.SYSTEM, clock);
 
   /// Sets the time with which certificates are compared.
-  void setNow(Instant instant) {
+  public void setNow(Instant instant) {
     now = instant;
   }
 
   /// Returns the result of a check's probe.
-  CheckResult result(CheckDefinition check) {
+  public CheckResult result(CheckDefinition check) {
     return result(prober(check));
   }
 
-  static CheckResult result(Prober prober) {
+  public static CheckResult result(Prober prober) {
     CompletableFuture<CheckResult> result = new CompletableFuture<>();
     prober.start(result::complete);
     return result.orTimeout(20, TimeUnit.SECONDS).join();
   }
 
-  Prober prober(CheckDefinition check) {
+  public Prober prober(CheckDefinition check) {
     CheckDefinition timed =
         new CheckDefinitionBuilder(check).interval(Duration.ofSeconds(10)).build();
     return probers.prober((Probe.Active) timed.probe(), timed, 4096);

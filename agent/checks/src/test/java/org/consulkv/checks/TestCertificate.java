@@ -11,12 +11,12 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /// A private key and a self-signed certificate for `localhost`, created by the JDK's `keytool`.
-final class TestCertificate {
+public final class TestCertificate {
   private static final String PASSWORD = "changeit";
 
   private TestCertificate() {}
 
-  static KeyManagerFactory keys(Path folder) throws IOException, GeneralSecurityException {
+  public static KeyManagerFactory keys(Path folder) throws IOException, GeneralSecurityException {
     Path file = folder.resolve("server.p12");
     if (!Files.exists(file)) {
       create(file);
@@ -30,7 +30,7 @@ final class TestCertificate {
     return keys;
   }
 
-  static SSLContext context(Path folder) throws IOException, GeneralSecurityException {
+  public static SSLContext context(Path folder) throws IOException, GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys(folder).getKeyManagers(), null, null);
     return context;

@@ -5,6 +5,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.consulkv.checks.result.CheckStatus;
+import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.time.SeededRandomSource;

@@ -6,8 +6,38 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.config.TlsConfig.RpcTlsConfig;
+import org.consulkv.config.api.CacheConfig;
+import org.consulkv.config.api.DnsConfig;
+import org.consulkv.config.api.HttpConfig;
+import org.consulkv.config.api.KvConfig;
+import org.consulkv.config.api.LastKnownConfig;
+import org.consulkv.config.api.LimitConfig;
+import org.consulkv.config.api.UiConfig;
+import org.consulkv.config.api.WatchConfig;
+import org.consulkv.config.api.WatchConfigBuilder;
+import org.consulkv.config.cluster.AddressConfig;
+import org.consulkv.config.cluster.GossipConfig;
+import org.consulkv.config.cluster.JoinConfig;
+import org.consulkv.config.cluster.NodeConfig;
+import org.consulkv.config.cluster.PortConfig;
+import org.consulkv.config.cluster.RaftConfig;
+import org.consulkv.config.definition.DefinitionBuilder;
 import org.consulkv.config.definition.Definitions;
+import org.consulkv.config.health.CheckConfig;
+import org.consulkv.config.health.HealthThresholdsBuilder;
+import org.consulkv.config.health.RemovalBrakeConfig;
+import org.consulkv.config.security.AclConfig;
+import org.consulkv.config.security.AuditConfig;
+import org.consulkv.config.security.ConnectConfig;
+import org.consulkv.config.security.SecureConfig;
+import org.consulkv.config.security.TlsConfig;
+import org.consulkv.config.security.TlsConfig.RpcTlsConfig;
+import org.consulkv.config.source.ConfigException;
+import org.consulkv.config.source.ConfigValidation;
+import org.consulkv.config.source.ConfigValues;
+import org.consulkv.config.source.Host;
+import org.consulkv.config.telemetry.LogConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.settings.HealthThresholds;
@@ -83,7 +113,7 @@ public record AgentConfig(
         DnsConfig.of(values, current, node.datacenter()),
         UiConfig.of(values),
         QueryConfig.of(values),
-        HealthThresholdsBuilder.build(values, role),
+        HealthThresholdsBuilder.build(values, role.server()),
         CacheConfig.of(values),
         LastKnownConfig.of(values),
         KvConfig.of(values),
@@ -91,7 +121,7 @@ public record AgentConfig(
         AclConfig.of(values),
         SecureConfig.of(values),
         CheckConfig.of(values),
-        RemovalBrakeConfig.of(values, role),
+        RemovalBrakeConfig.of(values, role.server()),
         log,
         AuditConfig.of(values),
         ConnectConfig.of(values),

@@ -12,7 +12,9 @@ import org.consulkv.base.config.KeySpec.Kind;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.config.ConfigInput.FlagValue;
-import org.consulkv.config.Settings.Setting;
+import org.consulkv.config.source.ConfigException;
+import org.consulkv.config.source.Settings;
+import org.consulkv.config.source.Settings.Setting;
 
 /// Converts the flags of `consul agent` to sources and settings of the configuration.
 public final class ConfigFlags {

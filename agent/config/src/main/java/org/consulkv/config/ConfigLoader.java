@@ -11,7 +11,18 @@ import java.util.Set;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.State;
-import org.consulkv.config.Settings.Setting;
+import org.consulkv.config.api.LastKnownConfig;
+import org.consulkv.config.api.WatchConfigBuilder;
+import org.consulkv.config.cluster.JoinConfig;
+import org.consulkv.config.security.SecureConfig;
+import org.consulkv.config.security.TlsConfig;
+import org.consulkv.config.source.ConfigException;
+import org.consulkv.config.source.ConfigValues;
+import org.consulkv.config.source.Host;
+import org.consulkv.config.source.Settings;
+import org.consulkv.config.source.Settings.Setting;
+import org.consulkv.config.source.SourceFiles;
+import org.consulkv.config.source.UnsupportedProtection;
 
 /// Reads and merges all sources of a configuration, and builds its records.
 ///

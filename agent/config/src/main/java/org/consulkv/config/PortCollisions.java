@@ -2,8 +2,12 @@ package org.consulkv.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.config.ListenAddress.Tcp;
 import org.consulkv.config.address.IpAddresses;
+import org.consulkv.config.address.ListenAddress;
+import org.consulkv.config.address.ListenAddress.Tcp;
+import org.consulkv.config.cluster.AddressConfig;
+import org.consulkv.config.cluster.PortConfig;
+import org.consulkv.config.source.ConfigException;
 
 /// Finds listeners that need the same address. An agent that starts notices them when it binds.
 final class PortCollisions {

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.State;
-import org.consulkv.config.Settings.Setting;
+import org.consulkv.config.source.Host;
+import org.consulkv.config.source.Settings;
+import org.consulkv.config.source.Settings.Setting;
+import org.consulkv.config.source.SourceFiles;
 
 /// The settings from which a configuration was built, kept for reloads. Their values may be
 /// secrets, so other modules can only compare them.

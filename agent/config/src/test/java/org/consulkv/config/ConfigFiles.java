@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 
 /// Writes configuration files for tests.
-final class ConfigFiles {
+public final class ConfigFiles {
   private final Path folder;
 
-  ConfigFiles(Path folder) {
+  public ConfigFiles(Path folder) {
     this.folder = folder;
   }
 
-  Path write(String name, String text) {
+  public Path write(String name, String text) {
     try {
       Path file = folder.resolve(name);
       Files.createDirectories(file.resolveSibling("."));
@@ -27,11 +27,11 @@ final class ConfigFiles {
   }
 
   /// Validates a configuration file with this text, to which a data directory is added.
-  AgentConfig check(String name, String text) {
+  public AgentConfig check(String name, String text) {
     return load(name, text).config();
   }
 
-  LoadedConfig load(String name, String text) {
+  public LoadedConfig load(String name, String text) {
     Path base = write("base.hcl", "data_dir = \"/tmp/consul-kv-no-such\" node_name = \"n\"");
     return ConfigLoader.check(
         ConfigInput.ofFiles(List.of(base, write(name, text)), Optional.empty()));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.consulkv.config.source.ConfigException;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.server.engine.error.ApiException;

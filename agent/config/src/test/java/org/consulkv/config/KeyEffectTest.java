@@ -13,6 +13,7 @@ import org.consulkv.base.config.KeySpec.Kind;
 import org.consulkv.base.config.KeySpec.State;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
+import org.consulkv.config.source.ConfigException;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;

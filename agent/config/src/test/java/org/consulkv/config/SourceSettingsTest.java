@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.config.address.InterfaceAddress;
 import org.consulkv.config.address.NetworkInterfaces;
+import org.consulkv.config.source.Host;
 import org.junit.jupiter.api.Test;
 
 class SourceSettingsTest {

@@ -19,7 +19,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.Version;
 import org.consulkv.environment.directory.AgentIdentity;

@@ -2,7 +2,7 @@ package org.consulkv.dns;
 
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.listener.QuestionRecorder;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.answer.CatalogAnswers;
 import org.consulkv.dns.answer.RemoteLookup;
 import org.consulkv.dns.answer.SharedAnswers;

@@ -3,8 +3,8 @@ package org.consulkv.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.consulkv.config.DnsConfig;
-import org.consulkv.config.TelemetryConfig;
+import org.consulkv.config.api.DnsConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.telemetry.metrics.AgentMetrics;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.config.HttpConfig;
+import org.consulkv.config.api.HttpConfig;
 import org.consulkv.http.route.ApiConfig;
 import org.consulkv.http.route.Headers;
 

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.TlsConfig;
+import org.consulkv.config.security.TlsConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.routing.tls.AgentTrustManager;
 import org.consulkv.routing.tls.TlsFiles;

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import org.consulkv.cache.view.ViewReads;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.environment.StartRollback;
 import org.consulkv.http.acl.AclRoutes;
 import org.consulkv.http.acl.DisabledAclRoutes;

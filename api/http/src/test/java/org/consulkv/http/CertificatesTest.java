@@ -9,7 +9,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import org.consulkv.config.TlsConfig;
+import org.consulkv.config.security.TlsConfig;
 import org.junit.jupiter.api.Test;
 
 class CertificatesTest {

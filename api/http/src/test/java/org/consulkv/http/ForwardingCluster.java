@@ -3,7 +3,7 @@ package org.consulkv.http;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawHttp2Client;
 import org.consulkv.ports.SystemClock;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.OwnChecks;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.state.history.HistoryCommand;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.consensus.LogLimits;
 import org.consulkv.http.listener.RawClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.agent.ServiceJson;

@@ -221,7 +221,7 @@ class ArchitectureTest {
   void onlySignalsDatagramsAndInodesNeedNativeCalls() {
     onlyUsedBy(
         "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
-        "checks\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.CLibrary");
+        "checks\\.probe\\.command\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.CLibrary");
   }
 
   @Test

@@ -25,11 +25,16 @@ class SettingsInUseTest {
     assertThat(components).hasSizeGreaterThan(200);
     assertThat(components.stream().filter(it -> !isRead(it)).map(JavaField::getFullName))
         // These keys are inactive. Their values are only validated.
-        .containsExactlyInAnyOrder(CONFIG + ".PortConfig.grpc", CONFIG + ".PortConfig.grpcTls");
+        .containsExactlyInAnyOrder(
+            CONFIG + ".cluster.PortConfig.grpc", CONFIG + ".cluster.PortConfig.grpcTls");
   }
 
   private static void collect(JavaClass type, Set<JavaField> components) {
-    if (!type.isRecord() || !type.getPackageName().equals(CONFIG)) {
+    String name = type.getName();
+    // Definitions of services are data that the agent registers, not settings.
+    if (!type.isRecord()
+        || !name.startsWith(CONFIG + ".")
+        || name.startsWith(CONFIG + ".definition.")) {
       return;
     }
     for (JavaField field : type.getFields()) {

@@ -2,8 +2,8 @@ package org.consulkv.cache.view;
 
 import java.time.Duration;
 import org.consulkv.cache.view.Demand.Level;
-import org.consulkv.config.AclConfig;
 import org.consulkv.config.AgentConfig;
+import org.consulkv.config.security.AclConfig;
 import org.consulkv.server.engine.log.QueryOptions;
 
 /// Decides whether a view may answer a reader without a server. All limits of age are applied here:

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.CacheConfig;
+import org.consulkv.config.api.CacheConfig;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.ServerInfo;
 import org.consulkv.ports.AsyncErrors;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.cache.view.Demand.Level;
 import org.consulkv.cache.view.ViewAnswer.Source;
-import org.consulkv.config.CacheConfig;
+import org.consulkv.config.api.CacheConfig;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.ResultEncoder;

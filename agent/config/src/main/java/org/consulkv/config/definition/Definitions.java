@@ -1,7 +1,7 @@
 package org.consulkv.config.definition;
 
 import java.util.List;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
 
 /// The services and checks that the configuration defines.

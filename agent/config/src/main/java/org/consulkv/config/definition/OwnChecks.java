@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;
 import org.consulkv.server.format.json.FieldSource;

@@ -3,7 +3,7 @@ package org.consulkv.config.definition;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.server.discovery.catalog.MeshValidator;
 import org.consulkv.server.discovery.catalog.MetaValidator;
 import org.consulkv.server.discovery.catalog.RegistrationValidator;

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.consulkv.base.text.AddressFormat;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;

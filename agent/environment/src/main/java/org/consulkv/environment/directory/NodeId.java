@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
-import org.consulkv.config.NodeConfig;
+import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.ports.RandomSource;
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.config.NodeConfig;
+import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.state.catalog.Locality;

@@ -3,7 +3,7 @@ package org.consulkv.environment.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.consulkv.config.TelemetryConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.telemetry.metrics.AgentMetrics;
 import org.consulkv.testkit.time.VirtualTime;

@@ -12,7 +12,7 @@ import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.XmlElement;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.ports.Clock;
 
 /// Calls the APIs of AWS, with the region, endpoints and credentials that its SDKs would find.

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consulkv.base.text.XmlElement;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.ports.Clock;
 
 /// Lists the addresses of the running EC2 instances or ECS tasks with a tag (`provider=aws`).

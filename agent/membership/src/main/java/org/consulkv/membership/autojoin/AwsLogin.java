@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.FormEncoding;
 import org.consulkv.base.text.XmlElement;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.ports.Clock;
 
 /// Signs the requests with which a role or user of AWS IAM proves its identity to an auth method.

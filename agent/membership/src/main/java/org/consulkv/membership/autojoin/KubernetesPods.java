@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.FormEncoding;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.JoinConfig;
+import org.consulkv.config.cluster.JoinConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.gossip.net.GossipPool;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.GossipConfig;
+import org.consulkv.config.cluster.GossipConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.gossip.serf.Keyring;

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

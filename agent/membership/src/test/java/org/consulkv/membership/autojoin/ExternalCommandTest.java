@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.AutoJoinEntry;
+import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.consulkv.testkit.time.VirtualTime;

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
-import org.consulkv.config.GossipConfig;
+import org.consulkv.config.cluster.GossipConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.gossip.serf.Keyring;
 import org.junit.jupiter.api.Test;

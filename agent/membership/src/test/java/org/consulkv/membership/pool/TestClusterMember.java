@@ -15,7 +15,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.config.TelemetryConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.ports.SystemClock;

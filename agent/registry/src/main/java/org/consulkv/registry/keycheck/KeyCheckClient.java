@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 

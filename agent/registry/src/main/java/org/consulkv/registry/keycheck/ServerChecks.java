@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
 import org.consulkv.server.keyvalue.keycheck.ServerProbes;

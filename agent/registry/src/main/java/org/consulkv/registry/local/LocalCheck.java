@@ -2,8 +2,8 @@ package org.consulkv.registry.local;
 
 import java.time.Duration;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;

@@ -3,7 +3,7 @@ package org.consulkv.registry.local;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.Sidecar;
 import org.consulkv.server.discovery.catalog.AgentPermissions;

@@ -2,9 +2,9 @@ package org.consulkv.registry.local;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
-import org.consulkv.checks.Probe;
+import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.registry.local.SavedJson.Heartbeat;
 import org.jspecify.annotations.Nullable;
 

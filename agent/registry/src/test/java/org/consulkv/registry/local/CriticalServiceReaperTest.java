@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.discovery.removal.BrakeSettings;
 import org.consulkv.server.discovery.removal.RemovalBrake;

@@ -3,8 +3,8 @@ package org.consulkv.registry.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
-import org.consulkv.checks.CheckDefinition;
 import org.consulkv.checks.CheckSettings.Origin;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.hcl.SyntaxException;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;

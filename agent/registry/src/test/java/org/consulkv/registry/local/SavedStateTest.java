@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.state.catalog.Check;
 import org.junit.jupiter.api.Test;

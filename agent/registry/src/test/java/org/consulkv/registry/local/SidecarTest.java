@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
 import org.consulkv.state.catalog.Proxy;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.consulkv.checks.CheckStatus;
+import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.registry.local.SimulatedAgent;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.CheckSettings.Origin;
-import org.consulkv.checks.CheckTls;
+import org.consulkv.checks.probe.network.CheckTls;
 import org.consulkv.gossip.serf.Keyring;
 import org.consulkv.gossip.serf.Member;
 import org.consulkv.gossip.serf.MemberStatus;

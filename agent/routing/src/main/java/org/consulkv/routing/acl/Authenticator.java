@@ -2,7 +2,7 @@ package org.consulkv.routing.acl;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.consulkv.config.AclConfig;
+import org.consulkv.config.security.AclConfig;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.consulkv.config.AclConfig;
+import org.consulkv.config.security.AclConfig;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;

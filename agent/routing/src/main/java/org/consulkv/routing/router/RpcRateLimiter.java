@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.LimitConfig;
+import org.consulkv.config.api.LimitConfig;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
-import org.consulkv.checks.CheckTls;
+import org.consulkv.checks.probe.network.CheckTls;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.AutoEncryptConfig;
-import org.consulkv.config.TlsConfig.RpcTlsConfig;
+import org.consulkv.config.security.AutoEncryptConfig;
+import org.consulkv.config.security.TlsConfig.RpcTlsConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.rpc.RpcTls;
 

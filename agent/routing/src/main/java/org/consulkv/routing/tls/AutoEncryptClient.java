@@ -21,7 +21,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.AutoEncryptConfig;
+import org.consulkv.config.security.AutoEncryptConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.ServerInfo;

@@ -1,7 +1,7 @@
 package org.consulkv.routing.tls;
 
 import java.util.regex.Pattern;
-import org.consulkv.config.NodeConfig;
+import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.rpc.RpcTls;
 
 /// The names that identify servers in certificates: `server.DATACENTER.DOMAIN`.

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.LimitConfig;
+import org.consulkv.config.api.LimitConfig;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.telemetry.metrics.CounterMetric;

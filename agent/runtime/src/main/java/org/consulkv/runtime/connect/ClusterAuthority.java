@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.ConnectConfig;
+import org.consulkv.config.security.ConnectConfig;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;

@@ -3,7 +3,7 @@ package org.consulkv.runtime.reload;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.LimitConfig;
+import org.consulkv.config.api.LimitConfig;
 import org.consulkv.consensus.RatisLogConfig.Snapshots;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.rpc.RpcLimits;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.ConfigException;
-import org.consulkv.config.GossipConfig;
+import org.consulkv.config.cluster.GossipConfig;
+import org.consulkv.config.source.ConfigException;
 
 /// The configuration that `-secure` stands for, in HCL.
 final class SecureSettings {

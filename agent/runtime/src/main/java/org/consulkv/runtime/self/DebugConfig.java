@@ -7,11 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.GoDuration;
-import org.consulkv.config.AddressConfig;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
-import org.consulkv.config.DnsConfig;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
+import org.consulkv.config.api.DnsConfig;
+import org.consulkv.config.cluster.AddressConfig;
 import org.consulkv.environment.Version;
 
 /// The configuration in effect, as `DebugConfig` of `/v1/agent/self` shows it, without secrets.

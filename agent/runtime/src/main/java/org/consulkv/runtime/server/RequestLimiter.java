@@ -1,8 +1,8 @@
 package org.consulkv.runtime.server;
 
 import java.util.function.Supplier;
-import org.consulkv.config.RequestLimitConfig;
-import org.consulkv.config.RequestLimitConfig.Mode;
+import org.consulkv.config.api.RequestLimitConfig;
+import org.consulkv.config.api.RequestLimitConfig.Mode;
 import org.consulkv.limits.rate.TokenBucket;
 import org.consulkv.ports.Clock;
 import org.consulkv.server.engine.error.ApiException;

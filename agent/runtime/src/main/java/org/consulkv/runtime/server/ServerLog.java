@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.LimitConfig;
+import org.consulkv.config.api.LimitConfig;
 import org.consulkv.consensus.InMemoryLog;
 import org.consulkv.consensus.LogLimits;
 import org.consulkv.consensus.LogRecovery;

@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.config.RaftConfig.SnapshotSchedule;
+import org.consulkv.config.cluster.RaftConfig.SnapshotSchedule;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;

@@ -17,7 +17,7 @@ import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigFlags;
 import org.consulkv.config.ConfigInput.FlagValue;
 import org.consulkv.config.ConfigLoader;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

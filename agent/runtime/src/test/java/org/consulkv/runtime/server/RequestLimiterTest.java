@@ -3,9 +3,9 @@ package org.consulkv.runtime.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.consulkv.config.RequestLimitConfig;
-import org.consulkv.config.RequestLimitConfig.Mode;
-import org.consulkv.config.TelemetryConfig;
+import org.consulkv.config.api.RequestLimitConfig;
+import org.consulkv.config.api.RequestLimitConfig.Mode;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.gateway.RequestLimit.Kind;

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.consulkv.config.RaftConfig.SnapshotCommandConfig;
+import org.consulkv.config.cluster.RaftConfig.SnapshotCommandConfig;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,6 @@
 package org.consulkv.telemetry.log;
 
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 
 /// Controls the level and the streams of an agent's log.
 public interface LogControl extends LogStream {

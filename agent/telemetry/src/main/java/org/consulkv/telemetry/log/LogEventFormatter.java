@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 import org.slf4j.event.KeyValuePair;
 
 /// Converts Logback's events to log lines.

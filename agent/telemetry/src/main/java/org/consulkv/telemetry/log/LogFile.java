@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.config.AuditConfig;
-import org.consulkv.config.LogConfig;
+import org.consulkv.config.security.AuditConfig;
+import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Quoting;
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 
 /// One line of the log, in Consul's text and JSON layouts.
 ///

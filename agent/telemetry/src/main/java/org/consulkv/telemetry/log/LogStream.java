@@ -1,6 +1,6 @@
 package org.consulkv.telemetry.log;
 
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 
 /// Live streams of log lines, for `consul monitor`.
 public interface LogStream {

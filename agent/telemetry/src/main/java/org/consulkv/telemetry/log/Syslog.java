@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.base.thread.ThreadPool;
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.telemetry.unix.UnixDatagram;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.consulkv.config.CertificateTelemetryConfig;
+import org.consulkv.config.telemetry.CertificateTelemetryConfig;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import org.consulkv.base.thread.ThreadPool;
-import org.consulkv.config.StatsdConfig;
+import org.consulkv.config.telemetry.StatsdConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
 import org.consulkv.base.text.HostPort;
-import org.consulkv.config.StatsdConfig;
+import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.telemetry.unix.UnixDatagram;
 import org.jspecify.annotations.Nullable;
 

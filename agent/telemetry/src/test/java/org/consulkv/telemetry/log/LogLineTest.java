@@ -7,7 +7,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 import org.junit.jupiter.api.Test;
 
 class LogLineTest {

@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.TelemetryConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.TelemetryConfig;
+import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.telemetry.metrics.AgentMetrics;
 import org.consulkv.telemetry.metrics.MetricsDump;

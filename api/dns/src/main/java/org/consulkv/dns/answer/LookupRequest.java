@@ -2,7 +2,7 @@ package org.consulkv.dns.answer;
 
 import java.util.Objects;
 import java.util.Optional;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Topic;

@@ -3,7 +3,7 @@ package org.consulkv.dns.answer;
 import java.time.Duration;
 import org.consulkv.cache.view.Demand;
 import org.consulkv.cache.view.Demand.Level;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.server.engine.log.QueryOptions;
 
 /// Translates `allow_stale`, `max_stale`, `use_cache` and `cache_max_age` for the gateway and the

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.limits.connections.ConnectionSlots;
 import org.consulkv.limits.memory.MemoryBudget;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Lookup;
 import org.consulkv.dns.recursion.Recursor;

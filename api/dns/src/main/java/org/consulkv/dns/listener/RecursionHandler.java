@@ -1,6 +1,6 @@
 package org.consulkv.dns.listener;
 
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.listener.QuestionHandler.Responder;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;

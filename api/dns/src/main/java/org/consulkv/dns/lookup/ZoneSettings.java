@@ -3,7 +3,7 @@ package org.consulkv.dns.lookup;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 
 /// The settings that decide which records a name has; [DnsConfig] describes most of them. An agent
 /// sends them with each lookup, so that its own apply and not those of the server.

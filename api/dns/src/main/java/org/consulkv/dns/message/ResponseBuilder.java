@@ -1,7 +1,7 @@
 package org.consulkv.dns.message;
 
 import java.util.Objects;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Answer.Order;

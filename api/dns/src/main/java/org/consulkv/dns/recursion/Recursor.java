@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;

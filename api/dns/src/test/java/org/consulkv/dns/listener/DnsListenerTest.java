@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.lookup.QueryExecutor;

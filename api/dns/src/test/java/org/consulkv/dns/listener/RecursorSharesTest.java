@@ -6,7 +6,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.consulkv.config.DnsConfig;
+import org.consulkv.config.api.DnsConfig;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.recursion.Recursor;

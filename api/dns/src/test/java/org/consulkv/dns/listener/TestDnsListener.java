@@ -9,7 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.dns.TestCatalog;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;

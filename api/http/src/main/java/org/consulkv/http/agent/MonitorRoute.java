@@ -2,7 +2,7 @@ package org.consulkv.http.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.consulkv.config.LogLevel;
+import org.consulkv.config.telemetry.LogLevel;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;

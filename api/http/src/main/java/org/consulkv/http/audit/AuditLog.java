@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.base.thread.ThreadPool;
-import org.consulkv.config.AuditConfig;
+import org.consulkv.config.security.AuditConfig;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.telemetry.log.LogFile;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.consulkv.config.AuditConfig;
+import org.consulkv.config.security.AuditConfig;
 import org.consulkv.telemetry.log.LogFile;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.slf4j.Logger;

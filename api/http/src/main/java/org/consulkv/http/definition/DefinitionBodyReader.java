@@ -2,7 +2,7 @@ package org.consulkv.http.definition;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.consulkv.checks.CheckDefinition;
+import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;

@@ -3,9 +3,9 @@ package org.consulkv.http.listener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.consulkv.config.AddressConfig.UnixSocketConfig;
-import org.consulkv.config.HttpConfig;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
+import org.consulkv.config.api.HttpConfig;
+import org.consulkv.config.cluster.AddressConfig.UnixSocketConfig;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 

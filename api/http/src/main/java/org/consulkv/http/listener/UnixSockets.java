@@ -8,7 +8,7 @@ import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
-import org.consulkv.config.AddressConfig.UnixSocketConfig;
+import org.consulkv.config.cluster.AddressConfig.UnixSocketConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

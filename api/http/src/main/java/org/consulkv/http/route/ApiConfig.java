@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.ConnectConfig;
-import org.consulkv.config.HttpConfig;
-import org.consulkv.config.UiConfig;
+import org.consulkv.config.api.HttpConfig;
+import org.consulkv.config.api.UiConfig;
+import org.consulkv.config.security.ConnectConfig;
 
 /// The settings of the HTTP API.
 ///

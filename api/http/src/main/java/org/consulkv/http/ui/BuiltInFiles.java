@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.release.Release;
-import org.consulkv.config.UiConfig;
+import org.consulkv.config.api.UiConfig;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.SharedBody;
 

@@ -6,7 +6,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.config.UiConfig;
+import org.consulkv.config.api.UiConfig;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.consulkv.base.file.FileModes;
-import org.consulkv.config.AuditConfig;
+import org.consulkv.config.security.AuditConfig;
 import org.consulkv.telemetry.log.LogFile;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.consulkv.config.HttpConfig;
+import org.consulkv.config.api.HttpConfig;
 import org.consulkv.limits.memory.MemoryPlan;
 
 /// Responds with the method, target and body of each request. Requests below `/park` are answered
@@ -21,13 +21,14 @@ final class EchoApplication implements RequestHandlers {
   /// The requests whose client disconnected before the response.
   final BlockingQueue<String> disconnected = new LinkedBlockingQueue<>();
 
-  static ListenerConfig config(org.consulkv.config.ListenAddress address, int maxConnections) {
+  static ListenerConfig config(
+      org.consulkv.config.address.ListenAddress address, int maxConnections) {
     return config(
         address, maxConnections, 16 * 1024, org.consulkv.limits.memory.MemoryBudget.INPUT);
   }
 
   static ListenerConfig config(
-      org.consulkv.config.ListenAddress address,
+      org.consulkv.config.address.ListenAddress address,
       int maxConnections,
       int headerBytes,
       org.consulkv.limits.memory.MemoryBudget input) {
@@ -37,7 +38,7 @@ final class EchoApplication implements RequestHandlers {
         java.time.Duration.ofSeconds(5),
         java.time.Duration.ofMinutes(1),
         HttpConfig.Timeouts.NONE,
-        org.consulkv.config.AddressConfig.UnixSocketConfig.DEFAULT,
+        org.consulkv.config.cluster.AddressConfig.UnixSocketConfig.DEFAULT,
         maxConnections,
         headerBytes,
         java.util.Map.of("X-Test", "yes"),
@@ -46,8 +47,8 @@ final class EchoApplication implements RequestHandlers {
         MemoryPlan.PROCESS.openRequests());
   }
 
-  static org.consulkv.config.ListenAddress loopback() {
-    return new org.consulkv.config.ListenAddress.Tcp("127.0.0.1", 0);
+  static org.consulkv.config.address.ListenAddress loopback() {
+    return new org.consulkv.config.address.ListenAddress.Tcp("127.0.0.1", 0);
   }
 
   @Override

@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
-import org.consulkv.config.ListenAddress;
+import org.consulkv.config.address.ListenAddress;
 import org.consulkv.http.listener.RawClient.Answer;
 import org.consulkv.rpc.SocketTransport;
 import org.junit.jupiter.api.AfterEach;

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
-import org.consulkv.checks.CheckTls;
+import org.consulkv.checks.probe.network.CheckTls;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;

@@ -1,0 +1,75 @@
+package org.consulkv.checks.probe.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import org.consulkv.base.http.HttpProxy;
+import org.consulkv.base.http.UserInfo;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.checks.definition.HttpTarget;
+import org.consulkv.checks.definition.Probe;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the request of an HTTP check. The target is sent as defined, even with characters that
+/// HTTP libraries refuse to send.
+final class HttpRequestWriter {
+  private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie", "host");
+  private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
+
+  private HttpRequestWriter() {}
+
+  /// @param withBody whether to send the definition's body
+  /// @param isOrigin whether the target is the defined one; targets of redirects do not receive
+  ///   credentials
+  /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
+  /// @throws IllegalArgumentException if the method or a header is invalid
+  static ByteBuf request(
+      Probe.Http probe,
+      HttpTarget target,
+      String method,
+      boolean withBody,
+      boolean isOrigin,
+      @Nullable HttpProxy forwarder) {
+    if (!method.matches("[A-Za-z0-9!#$%&'*+.^_`|~-]+")) {
+      throw new IllegalArgumentException("net/http: invalid method \"" + method + "\"");
+    }
+    byte[] body = withBody ? probe.body().getBytes(StandardCharsets.UTF_8) : new byte[0];
+    StringBuilder head = new StringBuilder();
+    head.append(method).append(forwarder == null ? " " : " http://" + target.authority());
+    head.append(target.pathAndQuery()).append(" HTTP/1.1\r\n");
+    head.append(forwarder == null ? "" : forwarder.authorizationLine());
+    headers(probe, target, isOrigin)
+        .remove(HttpHeaderNames.CONTENT_LENGTH)
+        .remove(HttpHeaderNames.TRANSFER_ENCODING)
+        .forEach(header ->
+            head.append(header.getKey()).append(": ").append(header.getValue()).append("\r\n"));
+    if (body.length > 0 || METHODS_WITH_BODY.contains(method)) {
+      head.append("Content-Length: ").append(body.length).append("\r\n");
+    }
+    head.append("\r\n");
+    return Unpooled.wrappedBuffer(head.toString().getBytes(StandardCharsets.UTF_8), body);
+  }
+
+  private static HttpHeaders headers(Probe.Http probe, HttpTarget target, boolean isOrigin) {
+    HttpHeaders headers = new DefaultHttpHeaders(); // validates names and values
+    headers.set(HttpHeaderNames.HOST, target.authority());
+    headers.set(HttpHeaderNames.USER_AGENT, "Consul Health Check");
+    headers.set(HttpHeaderNames.ACCEPT, "text/plain, text/*, */*");
+    if (!target.userInfo().isEmpty()) {
+      headers.set(HttpHeaderNames.AUTHORIZATION, UserInfo.basicAuthorization(target.userInfo()));
+    }
+    probe
+        .header()
+        .forEach((name, values) -> {
+          if (isOrigin || !CREDENTIALS.contains(Ascii.lower(name))) {
+            headers.set(name, values);
+          }
+        });
+    return headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+  }
+}

@@ -1,0 +1,77 @@
+package org.consulkv.checks.probe.http2;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
+import io.netty.handler.codec.http2.Http2PingFrame;
+import io.netty.util.ReferenceCountUtil;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.consulkv.base.text.HostPort;
+import org.consulkv.checks.definition.Probe;
+import org.consulkv.checks.probe.FirstResult;
+import org.consulkv.checks.probe.Prober;
+import org.consulkv.checks.probe.network.GoErrorMessages;
+import org.consulkv.checks.probe.network.ProbeNetwork;
+import org.consulkv.checks.result.CheckResult;
+
+/// Sends an HTTP/2 PING and waits for its acknowledgement.
+public final class H2PingProber implements Prober {
+  private static final long PAYLOAD = 0x636f6e73756c6b76L;
+
+  private final Http2Connector connector;
+  private final String target;
+
+  public H2PingProber(ProbeNetwork network, Probe.H2Ping probe) {
+    connector = new Http2Connector(network, probe.useTls(), probe.tls(), false);
+    target = probe.target();
+  }
+
+  @Override
+  public Running start(Consumer<CheckResult> done) {
+    HostPort parsed;
+    try {
+      parsed = HostPort.parse(target);
+    } catch (IllegalArgumentException e) {
+      done.accept(failed("dial tcp: " + e.getMessage()));
+      return Running.NONE;
+    }
+    FirstResult firstResult = new FirstResult(done);
+    return connector.connect(
+        parsed,
+        () -> new Ping(firstResult),
+        e -> firstResult.accept(failed(GoErrorMessages.text(e))));
+  }
+
+  @Override
+  public CheckResult timedOut(Duration timeout) {
+    return failed("context deadline exceeded");
+  }
+
+  private CheckResult failed(String reason) {
+    return CheckResult.critical("HTTP2 ping to " + target + " failed: " + reason);
+  }
+
+  private final class Ping extends Http2Connector.ConnectionHandler {
+    Ping(Consumer<CheckResult> done) {
+      super(done);
+    }
+
+    @Override
+    void ready(ChannelHandlerContext context) {
+      var _ = context.writeAndFlush(new DefaultHttp2PingFrame(PAYLOAD));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+      if (frame instanceof Http2PingFrame ping && ping.ack() && ping.content() == PAYLOAD) {
+        finish(context, CheckResult.passing("HTTP2 ping was successful"));
+      }
+      ReferenceCountUtil.release(frame);
+    }
+
+    @Override
+    CheckResult failure(String reason) {
+      return failed(reason);
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.checks.definition;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.checks.probe.command;
+
+import org.jspecify.annotations.NullMarked;

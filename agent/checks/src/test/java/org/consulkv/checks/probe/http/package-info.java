@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.checks.probe.http;
+
+import org.jspecify.annotations.NullMarked;

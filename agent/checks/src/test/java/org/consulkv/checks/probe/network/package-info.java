@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.checks.probe.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.checks.result;
+
+import org.jspecify.annotations.NullMarked;

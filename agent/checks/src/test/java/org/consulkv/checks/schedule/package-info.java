@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.checks.schedule;
+
+import org.jspecify.annotations.NullMarked;

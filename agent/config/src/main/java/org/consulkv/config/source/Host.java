@@ -1,0 +1,103 @@
+package org.consulkv.config.source;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.consulkv.config.address.AddressException;
+import org.consulkv.config.address.AddressTemplate;
+import org.consulkv.config.address.InterfaceAddress;
+import org.consulkv.config.address.NetworkInterfaces;
+import org.jspecify.annotations.Nullable;
+
+/// The machine for which a configuration is built. It lists the network interfaces at most once, so
+/// the same settings always result in the same addresses.
+///
+/// Threading: thread-safe; its own lock guards the list.
+public final class Host {
+  public static final String MACHINE_NAME = hostname();
+
+  private final String name;
+  private final boolean starting;
+  private final NetworkInterfaces interfaces;
+  private @Nullable List<InterfaceAddress> addresses;
+
+  public Host(String name, boolean starting, NetworkInterfaces interfaces) {
+    this.name = name;
+    this.starting = starting;
+    this.interfaces = interfaces;
+  }
+
+  public static Host thisMachine() {
+    return new Host(MACHINE_NAME, true, NetworkInterfaces.ofThisMachine());
+  }
+
+  /// Has no interfaces, because `consul validate` must not depend on the machine that it runs on.
+  public static Host forValidation() {
+    return new Host(MACHINE_NAME, false, List::of);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /// Whether an agent starts here, and so needs the machine's addresses.
+  public boolean starting() {
+    return starting;
+  }
+
+  /// Returns the text of a key with its address templates evaluated.
+  String evaluate(String path, String text) {
+    try {
+      return new AddressTemplate(this::addresses).evaluate(text);
+    } catch (AddressException e) {
+      throw new ConfigException(path + ": " + e.getMessage());
+    }
+  }
+
+  /// Like [#evaluate], for addresses that are separated by spaces.
+  public List<String> evaluateList(String path, String text) {
+    String all = evaluate(path, text);
+    return all.isBlank() ? List.of() : List.of(all.strip().split("\\s+", -1));
+  }
+
+  /// Like [#evaluateList], for a key that requires an address. A validation checks a template, and
+  /// takes an address from the ranges for documentation as its result.
+  public List<String> evaluateRequired(String path, String text) {
+    List<String> all = evaluateList(path, text);
+    if (!starting && text.contains("{{")) {
+      return List.of(path.endsWith("ipv6") ? "2001:db8::1" : "192.0.2.1");
+    }
+    if (all.isEmpty()) {
+      throw new ConfigException(path + ": no addresses found for \"" + text + "\"");
+    }
+    return all;
+  }
+
+  private synchronized List<InterfaceAddress> addresses() {
+    if (addresses == null) {
+      addresses = List.copyOf(interfaces.all());
+    }
+    return addresses;
+  }
+
+  /// Reads the machine's name from the kernel if possible: resolving it may take seconds.
+  private static String hostname() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException _) {
+      return resolvedHostname();
+    }
+  }
+
+  private static String resolvedHostname() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException _) {
+      return Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.config.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.config.security;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.config.source;
+
+import org.jspecify.annotations.NullMarked;
