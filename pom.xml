@@ -53,6 +53,7 @@
     <module>api/dns</module>
     <module>api/consulrpc</module>
     <module>api/cli</module>
+    <module>extensions/auto-join</module>
     <module>app</module>
     <module>sdk/embedded</module>
     <module>sdk/client</module>
@@ -336,7 +337,7 @@
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
-      <!-- The artifact consul-kv-NAME is the Java module org.consulkv.NAME. -->
+      <!-- The artifact consul-kv-NAME is the Java module org.consulkv.NAME, without a hyphen. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -350,8 +351,8 @@
             <configuration>
               <name>module.name</name>
               <value>org.${project.artifactId}</value>
-              <regex>consul-kv-</regex>
-              <replacement>consulkv.</replacement>
+              <regex>consul-kv-([a-z]+)-?</regex>
+              <replacement>consulkv.$1</replacement>
               <failIfNoMatch>false</failIfNoMatch>
             </configuration>
           </execution>

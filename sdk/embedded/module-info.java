@@ -9,20 +9,27 @@ module org.consulkv.embedded {
 
   // The parts of the agent are automatic modules, which cannot require anything. So this module
   // names them and all that they use, except Ratis and RE2/J, which have no module names.
+  requires org.consulkv.autojoin;
   requires org.consulkv.base;
+  requires org.consulkv.cache;
   requires org.consulkv.checks;
   requires org.consulkv.config;
   requires org.consulkv.consensus;
   requires org.consulkv.dns;
+  requires org.consulkv.environment;
   requires org.consulkv.gossip;
   requires org.consulkv.hcl;
   requires org.consulkv.http;
-  requires org.consulkv.node;
+  requires org.consulkv.membership;
   requires org.consulkv.pki;
   requires org.consulkv.ports;
+  requires org.consulkv.registry;
+  requires org.consulkv.routing;
   requires org.consulkv.rpc;
+  requires org.consulkv.runtime;
   requires org.consulkv.server;
   requires org.consulkv.state;
+  requires org.consulkv.telemetry;
   requires org.consulkv.ui;
   requires com.fasterxml.jackson.databind;
   requires com.google.protobuf;

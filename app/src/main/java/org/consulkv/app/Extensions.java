@@ -1,6 +1,7 @@
 package org.consulkv.app;
 
 import java.util.List;
+import org.consulkv.autojoin.AutoJoinExtension;
 import org.consulkv.cli.CommandExtension;
 import org.consulkv.runtime.Extension;
 
@@ -10,7 +11,7 @@ final class Extensions {
 
   /// Creates those of one agent. An extension comes after the ones that it uses.
   static List<Extension> ofAgent() {
-    return List.of();
+    return List.of(new AutoJoinExtension());
   }
 
   static List<CommandExtension> ofCommandLine() {

@@ -1,5 +1,7 @@
 package org.consulkv.runtime;
 
+import java.util.Optional;
+import org.consulkv.membership.AddressFinder;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
@@ -17,6 +19,12 @@ import org.consulkv.ports.Timers;
 ///
 /// Threading: started and closed by the thread that runs the agent.
 public interface Extension extends AutoCloseable {
+  /// Returns the finder for entries of `retry_join` that are not addresses, if this extension has
+  /// one. Called before [#start], because an agent joins its cluster while it is being assembled.
+  default Optional<AddressFinder> addressFinder(Clock clock) {
+    return Optional.empty();
+  }
+
   /// Adds operations, capabilities and tasks to an agent that is assembled, and does not serve
   /// clients yet. Extensions start in the order of their list.
   ///

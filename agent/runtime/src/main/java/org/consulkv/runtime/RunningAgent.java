@@ -21,6 +21,7 @@ import org.consulkv.environment.process.InstrumentedTimers;
 import org.consulkv.environment.process.UncaughtFailures;
 import org.consulkv.limits.memory.MemoryPlan;
 import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.membership.AddressFinder;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.event.UserEvents;
@@ -193,7 +194,9 @@ public final class RunningAgent implements Agent {
       ClusterMembership cluster = ClusterMembership.start(config, dependencies, network, metrics);
       rollback.add(() -> SERVER_LOG.info("shutting down server"));
       rollback.add(cluster::close);
-      cluster.joinConfigured(config, dependencies.timers(), () -> ended.complete(1));
+      Optional<AddressFinder> finder =
+          extensions.stream().flatMap(it -> it.addressFinder(given.clock()).stream()).findFirst();
+      cluster.joinConfigured(config, finder, dependencies.timers(), () -> ended.complete(1));
       Consumer<Throwable> fatal =
           failure -> {
             serverFailed(failure);

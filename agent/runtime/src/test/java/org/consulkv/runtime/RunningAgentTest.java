@@ -263,6 +263,16 @@ class RunningAgentTest {
     start().close();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"retry_join", "retry_join_wan"})
+  void refusesToStartWithAProviderAndNoExtensionThatFindsAddresses(String key) {
+    services = key + " = [\"provider=k8s\"] ";
+
+    assertThatThrownBy(this::start)
+        .isInstanceOf(AgentException.class)
+        .hasMessageContainingAll("provider=k8s", "without the extension auto-join");
+  }
+
   @Test
   void failsToStartOnPortsInUse() {
     try (RunningAgent _ = start()) {

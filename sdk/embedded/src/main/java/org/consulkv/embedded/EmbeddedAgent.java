@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.consulkv.autojoin.AutoJoinExtension;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.config.AgentConfig;
@@ -81,7 +82,7 @@ public final class EmbeddedAgent implements AutoCloseable {
                   random,
                   builder.reachable,
                   CompletableFuture.completedStage(null)),
-              List.of(),
+              List.of(new AutoJoinExtension()),
               AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
       HttpServer http = HttpServer.start(agent);

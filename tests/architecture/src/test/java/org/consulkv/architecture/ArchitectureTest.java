@@ -149,9 +149,7 @@ class ArchitectureTest {
   /// Commands that read no YAML must not load it.
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {
-    onlyUsedBy(
-        "org\\.snakeyaml\\..*",
-        "cli\\.directory\\.Yaml(Parser|Tabs)|membership\\.autojoin\\.Kubeconfig");
+    onlyUsedBy("org\\.snakeyaml\\..*", "cli\\.directory\\.Yaml(Parser|Tabs)|autojoin\\.Kubeconfig");
   }
 
   @Test

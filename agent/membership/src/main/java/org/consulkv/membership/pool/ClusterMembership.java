@@ -17,17 +17,16 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.PoolEvent;
+import org.consulkv.membership.AddressFinder;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.MemberEvent;
 import org.consulkv.membership.ServerDirectory;
 import org.consulkv.membership.ServerInfo;
-import org.consulkv.membership.autojoin.AddressDiscovery;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.event.UserEvent;
 import org.consulkv.membership.pool.KeyringOperations.KeyringReport;
 import org.consulkv.membership.pool.KeyringOperations.KeyringRequest;
 import org.consulkv.membership.pool.MemberEventPublisher.MemberEventLog;
-import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.ApiException;
@@ -53,7 +52,7 @@ public final class ClusterMembership implements AutoCloseable {
   private final Optional<WanAutoJoin> wanAutoJoin;
   private final String name;
   private final RandomSource randomSource;
-  private final Clock clock;
+
   private final Map<String, String> joinErrors = new TreeMap<>(); // guarded by itself
 
   private ClusterMembership(
@@ -61,7 +60,6 @@ public final class ClusterMembership implements AutoCloseable {
     datacenter = config.node().datacenter();
     name = config.node().name();
     randomSource = parts.randomSource();
-    clock = parts.clock();
 
     servers = new GossipServerDirectory(datacenter);
     events = new MemberEventPublisher(new MemberEventLog(config.role().server()));
@@ -383,28 +381,38 @@ public final class ClusterMembership implements AutoCloseable {
   /// Starts to join the configured agents in the background.
   ///
   /// @param onGiveUp called when the last permitted attempt has failed
-  public void joinConfigured(AgentConfig config, Timers timers, Runnable onGiveUp) {
+  /// @throws AgentException if an entry needs a finder, and there is none
+  public void joinConfigured(
+      AgentConfig config, Optional<AddressFinder> finder, Timers timers, Runnable onGiveUp) {
     BooleanSupplier lostServers =
         config.role().server()
             ? null
             : () -> servers.servers().stream().noneMatch(ServerInfo::alive);
-    startJoining(lan, "LAN", config.join().lan(), lostServers, timers, onGiveUp);
-    wan.ifPresent(pool -> startJoining(pool, "WAN", config.join().wan(), null, timers, onGiveUp));
+    startJoining(lan, "LAN", config.join().lan(), finder, lostServers, timers, onGiveUp);
+    wan.ifPresent(
+        pool -> startJoining(pool, "WAN", config.join().wan(), finder, null, timers, onGiveUp));
   }
 
   private void startJoining(
       Pool pool,
       String label,
       JoinConfig.Retry retry,
+      Optional<AddressFinder> finder,
       @Nullable BooleanSupplier lostServers,
       Timers timers,
       Runnable onGiveUp) {
+    if (finder.isEmpty() && !retry.discoveries().isEmpty()) {
+      throw new AgentException(
+          "cannot join with "
+              + retry.discoveries().getFirst()
+              + ": this agent was built without the extension auto-join; list addresses instead");
+    }
     RetryJoin one =
         new RetryJoin(
             label,
             retry,
             address -> join(pool, address, JoinAttempt.KnownMembers.SKIP),
-            entry -> new AddressDiscovery(System.getenv(), clock).addresses(entry),
+            entry -> finder.orElseThrow().addresses(entry),
             lostServers,
             timers,
             randomSource,

@@ -16,6 +16,7 @@ import org.consulkv.base.time.Durations;
 import org.consulkv.config.cluster.AutoJoinEntry;
 import org.consulkv.config.cluster.JoinConfig;
 import org.consulkv.environment.AgentException;
+import org.consulkv.membership.AddressFinder;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
@@ -49,7 +50,7 @@ final class RetryJoin implements AutoCloseable {
   private final RandomSource randomSource;
   private final Executor blockingExecutor;
   private final Runnable onGiveUp;
-  private final Function<AutoJoinEntry, List<String>> discover;
+  private final AddressFinder discover;
   private final @Nullable BooleanSupplier lostServers;
 
   /// The addresses that were reached, each with the number of other agents behind it.
@@ -87,7 +88,7 @@ final class RetryJoin implements AutoCloseable {
       String label,
       JoinConfig.Retry config,
       Attempt attempt,
-      Function<AutoJoinEntry, List<String>> discover,
+      AddressFinder discover,
       @Nullable BooleanSupplier lostServers,
       Timers timers,
       RandomSource randomSource,
@@ -166,7 +167,7 @@ final class RetryJoin implements AutoCloseable {
   /// agent is not completed.
   private void join(AutoJoinEntry discovery, List<String> reasons) {
     try {
-      List<String> found = discover.apply(discovery);
+      List<String> found = discover.addresses(discovery);
       LOG.atDebug()
           .addKeyValue("cluster", label)
           .addKeyValue("addresses", found)

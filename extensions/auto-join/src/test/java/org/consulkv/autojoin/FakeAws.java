@@ -1,4 +1,4 @@
-package org.consulkv.membership.autojoin;
+package org.consulkv.autojoin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package org.consulkv.membership.autojoin;
+package org.consulkv.autojoin;
 
 import java.nio.file.Path;
 import java.util.Map;

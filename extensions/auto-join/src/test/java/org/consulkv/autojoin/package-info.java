@@ -1,4 +1,4 @@
 @NullMarked
-package org.consulkv.membership.autojoin;
+package org.consulkv.autojoin;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package org.consulkv.membership.autojoin;
+package org.consulkv.autojoin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

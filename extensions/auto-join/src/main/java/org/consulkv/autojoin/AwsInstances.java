@@ -1,4 +1,4 @@
-package org.consulkv.membership.autojoin;
+package org.consulkv.autojoin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -1,4 +1,4 @@
-package org.consulkv.membership.autojoin;
+package org.consulkv.autojoin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -23,11 +23,11 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.consulkv.autojoin.Kubeconfig.Section;
 import org.consulkv.base.http.HttpClients;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.base.pem.SystemAuthorities;
 import org.consulkv.base.tls.CertificateVerifier;
-import org.consulkv.membership.autojoin.Kubeconfig.Section;
 
 /// Reads from the API server of Kubernetes, with a kubeconfig file or the pod's service account.
 final class KubernetesApi {
