@@ -51,9 +51,9 @@
     <module>api/ui</module>
     <module>api/http</module>
     <module>api/dns</module>
-    <module>api/consulrpc</module>
     <module>api/cli</module>
     <module>extensions/auto-join</module>
+    <module>extensions/consul-interop</module>
     <module>app</module>
     <module>sdk/embedded</module>
     <module>sdk/client</module>
@@ -337,7 +337,7 @@
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
-      <!-- The artifact consul-kv-NAME is the Java module org.consulkv.NAME, without a hyphen. -->
+      <!-- The artifact consul-kv-NAME is the Java module org.consulkv.NAME, without "consul-" and without a hyphen. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -351,7 +351,7 @@
             <configuration>
               <name>module.name</name>
               <value>org.${project.artifactId}</value>
-              <regex>consul-kv-([a-z]+)-?</regex>
+              <regex>consul-kv-(?:consul-)?(\w+)-?</regex>
               <replacement>consulkv.$1</replacement>
               <failIfNoMatch>false</failIfNoMatch>
             </configuration>

@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-consulrpc</artifactId>
+      <artifactId>consul-kv-consul-interop</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

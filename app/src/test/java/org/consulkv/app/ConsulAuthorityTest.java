@@ -23,7 +23,7 @@ import org.consulkv.base.tls.HostNames;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
-import org.consulkv.consulrpc.wire.JsonBody;
+import org.consulkv.interop.rpc.wire.JsonBody;
 import org.consulkv.pki.Issuer;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;

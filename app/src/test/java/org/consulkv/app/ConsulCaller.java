@@ -9,12 +9,12 @@ import java.util.function.BiFunction;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.release.ConsulRelease;
-import org.consulkv.consulrpc.method.ConsulMethods;
-import org.consulkv.consulrpc.wire.ErrorTexts;
-import org.consulkv.consulrpc.wire.JsonBody;
-import org.consulkv.consulrpc.wire.Shape;
-import org.consulkv.consulrpc.wire.Shapes;
-import org.consulkv.consulrpc.wire.WireDecoder;
+import org.consulkv.interop.rpc.method.ConsulMethods;
+import org.consulkv.interop.rpc.wire.ErrorTexts;
+import org.consulkv.interop.rpc.wire.JsonBody;
+import org.consulkv.interop.rpc.wire.Shape;
+import org.consulkv.interop.rpc.wire.Shapes;
+import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
 

@@ -47,7 +47,7 @@ class DistributionSmokeIT {
           """
           org\\.apache\\.ratis\\. | org\\.bouncycastle\\. | com\\.nimbusds\\. | databind\\.ObjectMapper
           | org\\.consulkv\\.(
-              consensus\\. | consulrpc\\. | runtime\\.(server | bootstrap)\\.
+              consensus\\. | interop\\.rpc\\. | runtime\\.(server | bootstrap)\\.
               | cli\\.(kv | acl)\\.
               | server\\.(LeaderDuties | engine\\.log\\.Command | \\S*[a-z]Maintenance\\b)
               | state\\.(Database | store\\.(Store | Tables) | acl\\.AclCodec | \\S*Apply\\b))
@@ -147,7 +147,7 @@ class DistributionSmokeIT {
 
     withAgent(server, () -> assertThat(get("/v1/operator/consul-clients")).contains("Mode"));
 
-    assertThat(text(classes).contains(" org.consulkv.consulrpc.")).isEqualTo(enabled);
+    assertThat(text(classes).contains(" org.consulkv.interop.rpc.")).isEqualTo(enabled);
   }
 
   /// Java loads all classes of a start-up cache, so this also tests the content of the cache.

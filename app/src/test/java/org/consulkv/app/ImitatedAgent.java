@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.consulrpc.wire.Shape;
-import org.consulkv.consulrpc.wire.WireDecoder;
+import org.consulkv.interop.rpc.wire.Shape;
+import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.jspecify.annotations.Nullable;
 
 /// Speaks as a client agent of a release of Consul that cannot be run in tests. Its requests have

@@ -95,7 +95,7 @@ class ArchitectureTest {
         "org.consulkv.benchmarks.load..",
         "org.consulkv.benchmarks.fleet..",
         "org.consulkv.rpc..",
-        "org.consulkv.consulrpc..",
+        "org.consulkv.interop.rpc..",
         "org.consulkv.dns..",
         "org.consulkv.gossip.net..");
   }
@@ -105,7 +105,7 @@ class ArchitectureTest {
   void theProtocolOfConsulBuildsNoUrlAndNoHttpRequest() {
     noClasses()
         .that()
-        .resideInAPackage("org.consulkv.consulrpc..")
+        .resideInAPackage("org.consulkv.interop.rpc..")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(

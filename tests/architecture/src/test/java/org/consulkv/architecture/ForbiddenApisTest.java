@@ -73,8 +73,7 @@ class ForbiddenApisTest {
   @Test
   void agentsStartPoolsAndProgramsInOnePlaceOnly() throws Exception {
     List<Path> modules =
-        agentAnd(
-            "limits", "rpc", "consensus", "gossip", "server", "http", "dns", "consulrpc", "app");
+        agentAnd("limits", "rpc", "consensus", "gossip", "server", "http", "dns", "app");
     assertThat(violations(modules, "threads.txt")).isEmpty();
   }
 

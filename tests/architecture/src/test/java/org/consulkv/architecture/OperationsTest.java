@@ -96,7 +96,7 @@ class OperationsTest {
   /// The packages that enforce permissions for what an agent does without a server.
   private static final Map<String, String> MAY_CHECK_PERMISSIONS =
       Map.of(
-          "consulrpc.method",
+          "interop.rpc.method",
           "fires events, changes gossip keys, and refuses long input before it is decoded",
           "http.agent",
           "answers the agent's own endpoints",

@@ -1,5 +1,0 @@
-/// The methods that Consul's client agents call, each as a translation to requests of the API.
-@NullMarked
-package org.consulkv.consulrpc.method;
-
-import org.jspecify.annotations.NullMarked;

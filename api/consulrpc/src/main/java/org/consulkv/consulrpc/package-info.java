@@ -1,5 +1,0 @@
-/// Serves the client agents of HashiCorp Consul on the server port, in their own protocol.
-@NullMarked
-package org.consulkv.consulrpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Streams the health of services to Consul's agents over gRPC, from blocking reads of the API.
-@NullMarked
-package org.consulkv.consulrpc.subscribe;
-
-import org.jspecify.annotations.NullMarked;

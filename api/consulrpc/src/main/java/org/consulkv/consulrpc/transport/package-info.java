@@ -1,5 +1,0 @@
-/// Consul's protocol on the server port: first bytes, the multiplexer, calls and snapshots.
-@NullMarked
-package org.consulkv.consulrpc.transport;
-
-import org.jspecify.annotations.NullMarked;

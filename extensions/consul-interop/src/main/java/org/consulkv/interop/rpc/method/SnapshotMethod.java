@@ -1,0 +1,236 @@
+package org.consulkv.interop.rpc.method;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.consulkv.base.binary.Bytes;
+import org.consulkv.interop.rpc.transport.Snapshots;
+import org.consulkv.interop.rpc.wire.ErrorTexts;
+import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
+import org.consulkv.limits.memory.ChargedOutput;
+import org.consulkv.limits.memory.OutputBudget;
+import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.rpc.CallAudit;
+import org.consulkv.ports.rpc.RpcException;
+import org.consulkv.ports.rpc.RpcException.Reason;
+import org.consulkv.routing.router.LengthPrefixed;
+import org.consulkv.routing.router.Router.Destination;
+import org.consulkv.runtime.takeover.ConsulCalls;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.runtime.takeover.ConsulCalls.ConsulReply;
+import org.consulkv.server.cluster.operator.SnapshotArchive;
+import org.consulkv.server.cluster.operator.SnapshotOperations;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.engine.gateway.Admission;
+import org.consulkv.server.engine.gateway.Admitted;
+import org.consulkv.server.engine.gateway.Envelope;
+import org.consulkv.server.engine.gateway.Forward;
+import org.consulkv.server.engine.gateway.Gateway;
+import org.consulkv.server.engine.log.QueryOptions;
+import org.consulkv.server.engine.log.ReplicaStatus;
+import org.consulkv.server.engine.operation.Placement;
+import org.consulkv.server.engine.permission.Permission;
+
+/// Saves or restores a snapshot. A save returns this project's own format, because Consul's cannot
+/// hold all of the state, and the protocol has no place for a warning. Consul's command line
+/// verifies only the layout and the checksums of an archive, which are the same in both.
+///
+/// Threading: thread-safe. Each exchange blocks a thread of its own.
+final class SnapshotMethod implements Snapshots {
+  private static final String NAME = "Snapshot";
+
+  /// For each of the local and the other datacenters, whose tokens this server cannot check.
+  private static final int MAX_RELAYS = 8;
+
+  /// The buffers of the connection and of the archive's writer.
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private final Methods methods;
+  private final Account toLeader = Account.ofSlots(MAX_RELAYS);
+  private final Account toOthers = Account.ofSlots(MAX_RELAYS);
+
+  SnapshotMethod(Methods methods) {
+    this.methods = methods;
+  }
+
+  @Override
+  public void exchange(Bytes request, InputStream archive, Snapshots.Receiver receiver)
+      throws IOException {
+    exchange(methods.arrived(NAME, request), archive, receiver);
+  }
+
+  void exchange(ConsulCall sent, InputStream archive, Snapshots.Receiver receiver)
+      throws IOException {
+    methods.requireHealthy();
+    SnapshotRequest request = SnapshotRequest.decode(sent.request());
+    var exchange = new Exchange(sent, request, archive);
+    var done = new CompletableFuture<Boolean>();
+    var event =
+        new CallAudit.Call(
+            NAME, request.restores() ? "restore" : "save", sent.agent(), request.token(), List::of);
+    Function<AuditTrail, CompletableFuture<Boolean>> admit =
+        trail -> {
+          exchange.admit(trail);
+          return done;
+        };
+    CallAudit audit = methods.agent.rpc().audit();
+    var _ =
+        (request.restores() ? audit.run(event, admit) : audit.runRead(event, admit))
+            .exceptionally(exchange.outcome::completeExceptionally);
+    try {
+      exchange.outcome.join().send(receiver);
+      done.complete(true);
+    } catch (IOException | RuntimeException failure) {
+      done.completeExceptionally(failure);
+      throw failure;
+    }
+  }
+
+  /// The rest of an exchange after the gateway, which may block.
+  private interface Outcome {
+    void send(Snapshots.Receiver receiver) throws IOException;
+  }
+
+  /// Threading: one stage of the gateway at a time.
+  private final class Exchange implements Forward {
+    final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private final ConsulCall sent;
+    private final SnapshotRequest request;
+    private final InputStream archive;
+
+    Exchange(ConsulCall sent, SnapshotRequest request, InputStream archive) {
+      this.sent = sent;
+      this.request = request;
+      this.archive = archive;
+    }
+
+    /// The guard denies a caller before its archive is relayed to the leader.
+    void admit(AuditTrail trail) {
+      Envelope envelope =
+          Envelope.of(
+                  request.token(),
+                  CallerId.ofAddress(sent.agent().ip()),
+                  Thread::startVirtualThread)
+              .auditedBy(trail)
+              .addressedTo(request.datacenter())
+              .limitedAs(NAME, request.restores())
+              .forwardedBy(this)
+              .guardedBy(caller -> caller.require(Permission.ACL_WRITE));
+      methods
+          .server
+          .gateway()
+          .admit(
+              envelope,
+              Admission.of(Placement.ANY_SERVER, this::run, outcome::completeExceptionally));
+    }
+
+    private void run(Admitted admitted) {
+      Gateway gateway = methods.server.gateway();
+      CompletableFuture<Outcome> result;
+      if (request.restores()) {
+        var restore =
+            new SnapshotOperations.Restore(
+                archive, methods.agent.config().process().spool(), false);
+        result =
+            gateway
+                .run(admitted, restore, QueryOptions.DEFAULT)
+                .thenApply(_ -> to -> to.begin(Snapshots.reply("", 0, ReplicaStatus.Contact.NONE)));
+      } else {
+        result =
+            gateway
+                .run(
+                    admitted,
+                    new SnapshotOperations.Save(false),
+                    request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
+                .thenApply(export -> to -> save(export.archive(), admitted.envelope(), to));
+      }
+      var _ = result.thenApply(outcome::complete).exceptionally(outcome::completeExceptionally);
+    }
+
+    /// The archive is written from a state that becomes older while the caller reads.
+    private void save(SnapshotArchive saved, Envelope envelope, Snapshots.Receiver to)
+        throws IOException {
+      OutputBudget.Charge charge =
+          OutputBudget.PROCESS.chargeStream(
+              envelope.callerId(), BUFFER_BYTES, OutputBudget.Shared.NONE);
+      try {
+        Bytes reply =
+            Snapshots.reply("", saved.meta().index(), methods.contact(envelope.freshness()));
+        saved.writeTo(new ChargedOutput(to.begin(reply), charge));
+      } finally {
+        charge.end();
+      }
+    }
+
+    @Override
+    public boolean knows(String datacenter) {
+      return methods.agent.router().knows(datacenter);
+    }
+
+    @Override
+    public void toDatacenter(String datacenter) {
+      outcome.complete(to -> relay(new Destination.Datacenter(datacenter), datacenter, to));
+    }
+
+    @Override
+    public void toPrimary(String datacenter) {
+      throw new IllegalStateException("each datacenter has snapshots of its own");
+    }
+
+    @Override
+    public void toLeader(Runnable here) {
+      if (sent.onlyLeader()) {
+        outcome.completeExceptionally(
+            new RpcException(Reason.NO_LEADER, "this server is not the leader"));
+      } else {
+        outcome.complete(to -> relay(new Destination.Leader(), methods.datacenter, to));
+      }
+    }
+
+    /// The archive may have been read.
+    @Override
+    public boolean retry(Runnable here) {
+      return false;
+    }
+
+    private void relay(Destination destination, String datacenter, Snapshots.Receiver to)
+        throws IOException {
+      boolean isLeader = destination instanceof Destination.Leader;
+      Bytes head =
+          LengthPrefixed.of(
+              ConsulCalls.SNAPSHOT.encodeRequest(CallForwarder.next(sent, datacenter, isLeader)));
+      InputStream known = new ByteArrayInputStream(head.shared());
+      CallerId caller = CallerId.ofAddress(sent.agent().ip());
+      Account relays = isLeader ? toLeader : toOthers;
+      if (!relays.tryReserve(caller, 1)) {
+        throw new ApiException(
+            ErrorKind.TOO_MANY_REQUESTS, "too many snapshots are in progress; try again later");
+      }
+      try (InputStream in =
+          methods
+              .agent
+              .router()
+              .exchange(
+                  destination,
+                  ConsulCalls.SNAPSHOT.name(),
+                  request.restores() ? new SequenceInputStream(known, archive) : known)) {
+        ConsulReply reply = ConsulCalls.SNAPSHOT.decodeResponse(LengthPrefixed.read(in));
+        Bytes body = CallForwarder.body(reply);
+        if (isLeader && request.restores()) {
+          methods.readYourWrites.reached(reply.applied()).join();
+        }
+        in.transferTo(to.begin(body));
+      } catch (ApiException failure) {
+        throw ErrorTexts.toRpc(failure);
+      } finally {
+        relays.release(caller, 1);
+      }
+    }
+  }
+}
