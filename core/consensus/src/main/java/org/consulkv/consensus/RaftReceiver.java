@@ -137,6 +137,10 @@ final class RaftReceiver {
   /// Each part contains the leader's latest configuration. Ratis would take it even from a part
   /// that it rejects, and drop it again when entries arrive that precede it. So Ratis receives it
   /// only when the snapshot is installed, and with an index that the snapshot covers.
+  ///
+  /// That configuration may be uncommitted, and is then stored as if it were committed. This is as
+  /// safe as having its entry in the log, because Raft uses a configuration before it is committed.
+  /// If the entry is lost, the next leader's first entry, always a configuration, replaces it.
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     awaitWrites();

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /// - Rewriting: the file is hard-linked into the [Quarantine]. [SnapshotScheduler#rewrite] takes a
 ///   snapshot, and deletes the older snapshots and the closed segments that it covers.
 /// - Waiting for a new term, if the open segment is damaged. Ratis purges only closed segments, and
-///   a new term closes the open one. [#staleTerm] asks the leader for that; rewriting follows.
+///   a new term closes the open one. [#staleTerm] asks the leader for that; rewriting follows. If
+///   the segment of the new term is damaged too, another repair begins.
 /// - Refused: the quarantine counts too many recent repairs, so the damage is only reported.
 ///
 /// A round that finds nothing, or runs while Ratis is stopped, returns to healthy.
@@ -209,11 +210,12 @@ final class Scrubber implements AutoCloseable {
     }
     if (!found.open()) {
       snapshots.rewrite().join();
-      if (staleTerm != 0) { // a further new term counts as a further repair
-        staleTerm = 0;
-        repairing = false;
-      }
-    } else if (staleTerm == 0) {
+    }
+    if (staleTerm != 0 && (!found.open() || term > staleTerm)) {
+      // Any further damage, also in the segment of the new term, counts as a further repair.
+      staleTerm = 0;
+      repairing = false;
+    } else if (found.open() && staleTerm == 0) {
       if (!Files.isRegularFile(found.file())) {
         // The open segment was deleted, so closing it will fail. Saves its entries first.
         snapshots.rewrite().join();

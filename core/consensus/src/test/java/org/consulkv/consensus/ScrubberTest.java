@@ -6,9 +6,12 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
+import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,5 +83,45 @@ class ScrubberTest {
       server.commit("second");
       assertThat(server.reopen().stateMachine().commands()).containsExactly("first", "second");
     }
+  }
+
+  /// The scrubber sees no round between the new term and the damage of its segment.
+  @Test
+  void asksForAnotherTermIfTheOpenSegmentOfTheNewTermIsDamagedToo() throws IOException {
+    var raft = new FakeRaftState("n0").leading(1);
+    var server = new RestartableLog(directory);
+    try (server) {
+      server.open().commit("first");
+      server.commit("second");
+      raft.committed(server.log().appliedIndex() - 1);
+    }
+    Damage.flip(server, "first");
+    var files = new LogDirectory(server.config());
+    var snapshots =
+        new SnapshotScheduler<>(
+            RatisNodeTermTest.replica(),
+            files.snapshots(),
+            new DiskSpaceGuard(directory, () -> Long.MAX_VALUE),
+            () -> RatisLogConfig.Snapshots.DEFAULT,
+            _ -> CompletableFuture.completedFuture(0L),
+            RaftObserver.NONE);
+    var time = new VirtualTime();
+    try (var scrubber = new Scrubber(files, snapshots, () -> raft, time)) {
+      scrubber.start();
+      awaitStaleTerm(scrubber, time, 1);
+
+      raft.term = 2;
+
+      awaitStaleTerm(scrubber, time, 2);
+    } finally {
+      snapshots.close();
+    }
+  }
+
+  private static void awaitStaleTerm(Scrubber scrubber, VirtualTime time, long term) {
+    Await.until(
+        Duration.ofSeconds(10),
+        () -> time.runNext() && scrubber.staleTerm() == term,
+        () -> "a request to end term " + term);
   }
 }
