@@ -237,6 +237,9 @@ public final class Views implements AutoCloseable {
   }
 
   private void replied(String datacenter, String token, Provenance reply, boolean isRevoked) {
+    if (reply.repairIndex() > invalidation.state(datacenter).repairIndex()) {
+      selections.clear();
+    }
     invalidation.ofState(datacenter, reply).ifPresent(test -> invalidate(test, false));
     if (isRevoked || reply.permissions() != 0) {
       invalidation

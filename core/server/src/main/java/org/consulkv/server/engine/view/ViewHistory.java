@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 ///   its lock, and an evaluation that was overtaken uses the later view instead of adding its own.
 /// - In the entries of [#view], equal positions mean equal rows. [RowSubject#head] promises that
 ///   within a timeline. A repair can change rows without changing an index, but it changes the
-///   generation, and so starts new entries. A [#selection] has no generation, and compares digests.
+///   generation, and so starts new entries. A [#selection] has no generation. It compares digests,
+///   and is dropped by [#clear].
 ///
 /// **Why the changes are right.** A step compares the ids and revisions of two complete views, so
 /// it does not matter how many writes lay between them. This requires that a row gets a new
@@ -54,6 +55,9 @@ public final class ViewHistory {
   private static final int ENTRY_BYTES = 512;
 
   private final BoundedCache<Key, Entry<?>> entries;
+
+  /// The generation of the store at the latest evaluation.
+  private volatile long generation;
 
   /// @param generation see `Store.generation`
   private record Key(Subject<?> subject, long timeline, long permissions, long generation) {
@@ -88,6 +92,10 @@ public final class ViewHistory {
     Indexed<Position> latest = subject.position(context);
     Position position = latest.value();
     Key key = Key.of(subject, position, context);
+    if (key.generation() != generation) {
+      generation = key.generation();
+      clear();
+    }
     Snapshot snapshot = context.snapshot();
     // Anybody can ask for names that do not exist, so they must not displace the histories.
     if (latest.index() == 0 && entries.peek(key) == null) {
@@ -146,6 +154,12 @@ public final class ViewHistory {
       entries.put(key, entry, key.bytes() + view.overheadBytes());
     }
     return view;
+  }
+
+  /// Drops all histories after a repair. A selection from the diverged state may have a greater
+  /// index than the correct rows, and would be taken for a later view of them.
+  public void clear() {
+    entries.clear();
   }
 
   @SuppressWarnings("unchecked") // equal subjects have the same type of rows

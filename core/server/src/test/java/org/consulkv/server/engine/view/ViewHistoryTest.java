@@ -2,6 +2,9 @@ package org.consulkv.server.engine.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -55,5 +58,22 @@ class ViewHistoryTest {
     test.put("app/b", "1");
 
     assertThat(read("app/").changesSince(first).orElseThrow().changed()).hasSize(1);
+  }
+
+  @Test
+  void dropsASelectionWhenARepairLowersTheIndexOfItsRows() throws IOException {
+    test.put("app/a", "1");
+    var correct = new ByteArrayOutputStream();
+    test.store.capture().writeTo(correct);
+    test.put("app/diverged", "1");
+    assertThat(selectAll(read("app/")).rows()).hasSize(2);
+
+    test.store.restore(new ByteArrayInputStream(correct.toByteArray()));
+
+    assertThat(selectAll(read("app/")).rows()).hasSize(1);
+  }
+
+  private View<KvEntry> selectAll(View<KvEntry> whole) {
+    return history.selection(whole, 1, whole.subject()::id, whole::rows);
   }
 }
