@@ -21,6 +21,7 @@ class AlternativeValuesTest {
           client_addr = "[::1] 127.0.0.1" | client_addr = "::1 127.0.0.1"
           raft_snapshot_threshold = 0 raft_trailing_logs = 0 | ''
           raft_snapshot_interval = "0s" reconnect_timeout = "0s" | ''
+          gossip_wan { probe_interval="3s" } | gossip_wan {probe_interval="3s" probe_timeout="1.5s"}
           gossip_wan { probe_interval="2s" } | gossip_wan { probe_interval="2s" probe_timeout="1s" }
           service { name = "a" weights { passing = 1 } } | service { name = "a" }
           service { name = "a" weights { warning = 1 } } | service { name = "a" }

@@ -20,8 +20,8 @@ public record GossipTimings(
   static GossipTimings of(ConfigValues values, String key) {
     Duration interval = values.duration(key + ".probe_interval");
     Duration timeout = values.duration(key + ".probe_timeout");
-    // The default timeout must fit into a shorter interval.
-    if (!values.has(key + ".probe_timeout") && timeout.compareTo(interval) > 0) {
+    // The default timeout must leave time for indirect pings in a shorter interval.
+    if (!values.has(key + ".probe_timeout") && timeout.compareTo(interval) >= 0) {
       timeout = Durations.divide(interval, 2);
     }
     return new GossipTimings(
