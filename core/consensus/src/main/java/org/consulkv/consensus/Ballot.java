@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.consulkv.ports.Invariant;
 
 /// Counts the votes of one election, some of which may come from servers that lost the end of their
 /// log (ADR 0611).
@@ -47,6 +48,7 @@ final class Ballot {
 
   /// @param groups the voters; two groups while the configuration changes
   Ballot(List<Set<String>> groups, String candidate, LogCompleteness own) {
+    Invariant.check(!groups.isEmpty(), "a ballot without voters would count any vote");
     this.groups = groups;
     this.own = own;
     votes.put(candidate, own);

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
@@ -213,6 +214,7 @@ final class PeerRepair {
   }
 
   private void replaceFiles(String leader) throws IOException {
+    Invariant.check(ownTerm.orElse(-1) == staleTerm, "fetching before the own term is known");
     condition = new ServerCondition(Cause.FETCHING_STATE, damage.detail());
     TermIndex at = StateTransfer.fetch(rpc, self, leader, ticket, directory.newReplacement());
     if (at.getTerm() <= staleTerm) {

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LaterVersionException;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
@@ -368,6 +369,7 @@ final class RatisSupervisor<R> {
 
   /// Closes a server whose log failed and starts another one.
   private void replace(RatisNode<R> failed) {
+    Invariant.check(node == null, "truncating files that another server uses");
     boolean alone = outage.soleVoter();
     if (!alone) {
       leadership.update(false);
@@ -423,6 +425,7 @@ final class RatisSupervisor<R> {
   }
 
   private void reopen() throws IOException {
+    Invariant.check(node == null && retired == null, "reopening files that Ratis still uses");
     disk.require(0);
     if (probe.last().failure().cause() == ServerCondition.Cause.DISK_ERRORS) {
       throw new IOException(probe.last().failure().detail());

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.file.DirectInput;
 import org.consulkv.base.thread.ThreadPool;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.ports.Timers;
@@ -193,6 +194,7 @@ final class Scrubber implements AutoCloseable {
   /// Takes the next step of a repair. Returns false, and only reports the damage, if the limit of
   /// repairs per day is reached.
   private boolean repair(Finding found, long term) throws IOException {
+    Invariant.check(damagedRounds > 0, "repairing damage that no second round has confirmed");
     if (!repairing) {
       String detail = "the file " + found.file() + " is damaged: " + found.damage();
       Optional<String> refusal = directory.quarantine().refusal();

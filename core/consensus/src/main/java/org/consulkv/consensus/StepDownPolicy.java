@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.ports.loop.Backoff;
@@ -105,6 +106,7 @@ final class StepDownPolicy {
   }
 
   private Optional<Handover> handOver(String reason, List<String> successors) {
+    Invariant.check(sinceLastMillis >= MIN_PAUSE_MILLIS, "a handover during the pause");
     sinceLastMillis = 0;
     return Optional.of(new Handover(reason, successors.stream().findFirst()));
   }

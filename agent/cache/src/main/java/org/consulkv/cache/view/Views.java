@@ -25,6 +25,7 @@ import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.limits.cache.BoundedCache;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.registry.local.LocalState;
@@ -412,6 +413,7 @@ public final class Views implements AutoCloseable {
           ErrorKind.FORBIDDEN,
           Denial.PHRASE + ": acl.down_policy forbids this cached response while no server answers");
     }
+    Invariant.check(demand.level() != Level.LINEARIZABLE, "stale view for a linearizable read");
     outages.served();
     var contact = new ReplicaStatus.Contact(false, copy.age(nowNanos));
     return Optional.of(

@@ -16,6 +16,7 @@ import org.consulkv.gossip.swim.SwimMessage.IndirectPing;
 import org.consulkv.gossip.swim.SwimMessage.Nack;
 import org.consulkv.gossip.swim.SwimMessage.Ping;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
+import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Detects failed members by probing one member per interval, as in SWIM with the extensions of
@@ -222,7 +223,7 @@ final class FailureDetector {
   }
 
   private void fail(int number, PendingPing probe) {
-    pending.remove(number);
+    Invariant.check(pending.remove(number) != null, "a probe fails after its ack");
     recordDuration(probe);
     // Members that were asked to ping the target but sent not even a nack indicate that this
     // member's own connection is slow.

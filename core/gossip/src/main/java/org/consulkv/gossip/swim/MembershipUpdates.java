@@ -9,6 +9,7 @@ import org.consulkv.gossip.swim.SwimEffect.Updated;
 import org.consulkv.gossip.swim.SwimMessage.Alive;
 import org.consulkv.gossip.swim.SwimMessage.Dead;
 import org.consulkv.gossip.swim.SwimMessage.Suspect;
+import org.consulkv.ports.Invariant;
 
 /// Applies membership updates: messages that a member is alive, suspect or dead. Gossip delays,
 /// duplicates and reorders them, and a suspicion may be wrong. So each update carries an
@@ -262,6 +263,7 @@ final class MembershipUpdates {
   }
 
   private void suspect(Suspect update, MemberEntry entry) {
+    Invariant.check(!context.isSelf(entry), "a member suspects itself");
     context.count(SwimMetrics.CounterName.SUSPECT);
     passOn(update);
     entry.setState(NodeState.SUSPECT, update.incarnation(), context.nowNanos());

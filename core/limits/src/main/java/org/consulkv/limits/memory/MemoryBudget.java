@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,7 @@ public final class MemoryBudget {
       if (slowest == null) {
         break;
       }
+      Invariant.check(!slowest.closed, "a closed message still counts");
       slowest.closed = true;
       slowest.hold(0);
       closed.add(slowest);
@@ -204,6 +206,7 @@ public final class MemoryBudget {
         received.add(owner, memoryBytes - bytes);
       } else {
         incompleteBytes += memoryBytes - bytes;
+        Invariant.check(incompleteBytes >= 0, "released more memory than was counted");
       }
       track(memoryBytes);
     }

@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;
 
@@ -293,6 +294,7 @@ public final class OutputBudget {
     /// Ends the charge, and runs the close action if the response is waiting. Otherwise its next
     /// [#beginWait] returns false.
     private void close() {
+      Invariant.check(!ended, "a charge that has ended is still listed");
       boolean waits = waiting.contains(this);
       end();
       if (waits) {

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
@@ -307,11 +308,12 @@ public final class Turns {
   }
 
   private void dequeue(Waiter<?> waiter, CallerQueue queue) {
-    queue.waiters.remove(waiter);
+    Invariant.check(queue.waiters.remove(waiter), "work leaves its queue twice");
     waiting--;
     if (queue.waiters.isEmpty()) {
       queues.remove(waiter.caller);
     }
+    Invariant.check(queues.isEmpty() == (waiting == 0), "miscounted the waiting work");
     limits.memory().release(waiter.caller, waiter.bytes);
     waiter.timeout.cancel();
   }

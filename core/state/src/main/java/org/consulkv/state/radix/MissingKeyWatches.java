@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// Watches for keys that do not exist yet: for the creation of one key, or of another key below a
@@ -76,7 +77,9 @@ final class MissingKeyWatches<V> {
     /// Called once for each watch that fired or was cancelled; the last call removes this object
     /// from its map. A watch that registers at that moment fires although nothing has changed.
     void unregister() {
-      if (count.decrementAndGet() == 0 && registry.remove(key, this)) {
+      int left = count.decrementAndGet();
+      Invariant.check(left >= 0, "a watch was unregistered twice");
+      if (left == 0 && registry.remove(key, this)) {
         close();
       }
     }

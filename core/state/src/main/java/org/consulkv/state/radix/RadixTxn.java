@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.ToLongFunction;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.Invariant;
 import org.consulkv.state.radix.InnerNode.LeafNode;
 import org.jspecify.annotations.Nullable;
 
@@ -206,6 +207,7 @@ public final class RadixTxn<V> {
 
   /// Undoes all changes since the savepoint.
   public void rollback(Savepoint<V> to) {
+    Invariant.check(to.replacedNodes <= replacedNodes.size(), "the savepoint was rolled back");
     token = new Object();
     root = to.root;
     replacedNodes.subList(to.replacedNodes, replacedNodes.size()).clear();
@@ -307,6 +309,7 @@ public final class RadixTxn<V> {
 
   /// Removes a node that has only one leaf or child left, and attaches that to its parent.
   private void collapse(@Nullable InnerNode<V> parent, int position, InnerNode<V> node) {
+    Invariant.check(node.ownedBy(token), "changing a node that readers may see");
     if (parent == null) {
       if (node.leaf == null && node.children.length == 0) {
         node.lastIndex = 0;

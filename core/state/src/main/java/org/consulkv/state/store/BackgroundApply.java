@@ -9,6 +9,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.consulkv.ports.Invariant;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.Transaction;
@@ -87,6 +88,7 @@ final class BackgroundApply implements Outcome.Pending {
 
   /// Accepts a command for provisional application; returns false if it has to wait for the end.
   boolean accept(LoggedCommand next) {
+    Invariant.check(!ended, "accepting a command after the exact state was published");
     long total = bytes + COMMAND_BYTES + 2L * next.encoded().length();
     if (total > limitBytes || failure != null || scope.affects(next.command())) {
       return false;

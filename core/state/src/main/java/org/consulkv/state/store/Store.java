@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.StateMachine;
 import org.consulkv.state.Change;
 import org.consulkv.state.ChecksumHistory;
@@ -230,6 +231,7 @@ public final class Store implements StateMachine<Outcome> {
   }
 
   private Outcome start(LoggedCommand large, KeyScope scope, Executor executor) {
+    Invariant.check(running == null, "two commands are applied in the background");
     Snapshot before = snapshot();
     long limitBytes = Math.max(changeLimitBytes, bytes() / BACKLOG_DIVISOR);
     var background = new BackgroundApply(large, scope, before, historyUsage, lock, limitBytes);

@@ -11,6 +11,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -83,6 +84,7 @@ public final class LeaderFences {
       if (fences.size() > MAX_NODES) {
         fences.pollFirstEntry();
       }
+      Invariant.check(fences.size() <= MAX_NODES, "too many fences");
       return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
           .thenApply(_ -> value);
     }
@@ -115,7 +117,7 @@ public final class LeaderFences {
         result,
         (_, _) -> {
           synchronized (this) {
-            running.remove(ended);
+            Invariant.check(running.remove(ended), "a running write was not recorded");
           }
           ended.complete(null);
         });

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -131,6 +132,7 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
   }
 
   void repeatAfterBarrier(CompletableFuture<Freshness> barrier) {
+    Invariant.check(history.barrier() == null, "a request passes the read barrier twice");
     if (barrier.state() == Future.State.SUCCESS) {
       with(history.withBarrier(barrier.resultNow())).repeat();
     } else {

@@ -5,6 +5,7 @@ import static org.consulkv.server.engine.gateway.History.Event.TOKEN_REFRESHED;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import org.consulkv.ports.Invariant;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Routing.Destination;
 import org.consulkv.server.engine.log.Freshness;
@@ -317,6 +318,7 @@ public final class Gateway {
         }
         history = history.withBarrier(barrier.resultNow());
       }
+      Invariant.check(history.barrier() != null || !operation.isQuery(), "skipped the barrier");
       envelope.freshness = Objects.requireNonNullElse(history.barrier(), envelope.freshness);
       request.execute(context, history);
     } catch (RuntimeException failure) {

@@ -10,6 +10,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.Turns.QueueLimits;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.state.Command;
@@ -120,6 +121,7 @@ public final class CommandQueue {
     return dependent
         .acquire(CallerId.SYSTEM)
         .thenCompose(slot -> {
+          Invariant.check(reserved == null, "two commands reserve keys at the same time");
           reserved = new Reservation(scope, slot);
           return log.apply(command);
         });
