@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.Prober.ProberFactory;
 import org.consulkv.checks.probe.network.CheckTls;
@@ -109,10 +108,10 @@ public final class CheckRunners implements AutoCloseable {
   /// @param resumed the status of a check that moves here from another agent, or null. Such a check
   ///   has no grace period, and its thresholds apply to the first result too.
   public void start(CheckDefinition check, Duration within, @Nullable CheckStatus resumed) {
-    if (check.hasSeveralProbes()) {
+    if (check.probe().hasSeveralTypes()) {
       LOG.atWarn()
           .addKeyValue("check", check.id())
-          .addKeyValue("runs", check.type())
+          .addKeyValue("runs", check.type().text())
           .log("check defines several types, but only one runs; register one check for each");
     }
     FoldedName id = FoldedName.of(check.id());
@@ -168,11 +167,11 @@ public final class CheckRunners implements AutoCloseable {
 
   private RunningCheck runner(CheckDefinition check, GracePeriod grace, Duration within) {
     int outputLimit = outputLimit(check);
-    return switch (check.probe()) {
-      case Probe.Ttl _ -> new TtlCheck(check, grace, timers, reporter, outputLimit);
-      case Probe.Alias alias -> new AliasCheck(check, alias, aliases, reporter, outputLimit);
-      case Probe.Active probe -> {
-        Prober prober = probers.prober(probe, check, outputLimit);
+    return switch (check.type()) {
+      case TTL -> new TtlCheck(check, grace, timers, reporter, outputLimit);
+      case ALIAS -> new AliasCheck(check, check.probe().alias(), aliases, reporter, outputLimit);
+      default -> {
+        Prober prober = probers.prober(check, outputLimit);
         long delayNanos =
             randomSource.below(Math.min(PeriodicCheck.interval(check).toNanos(), within.toNanos()));
         Duration firstDelay = Duration.ofNanos(delayNanos);

@@ -25,7 +25,7 @@ public record CheckSettings(
 
   /// Why this agent does not run the check, as an error message of the API; empty if it does.
   public Optional<String> refusal(CheckDefinition check, Origin origin) {
-    boolean command = check.probe() instanceof Probe.Command;
+    boolean command = check.type().kind() == Probe.Kind.COMMAND;
     if (!command || scripts || (origin == Origin.LOCAL && localScripts)) {
       return Optional.empty();
     }

@@ -46,16 +46,18 @@ final class SystemProberFactory implements ProberFactory {
   }
 
   @Override
-  public synchronized Prober prober(Probe.Active probe, CheckDefinition check, int outputLimit) {
-    return switch (probe) {
-      case Probe.Http http -> new HttpProber(network(), http, clock, outputLimit);
-      case Probe.Tcp tcp -> new TcpProber(network(), tcp);
-      case Probe.Udp udp -> new UdpProber(network(), udp.target(), udpWait(check));
-      case Probe.Grpc grpc -> new GrpcProber(network(), grpc);
-      case Probe.H2Ping h2ping -> new H2PingProber(network(), h2ping);
-      case Probe.Script script -> new ScriptProber(script.args(), outputLimit);
-      case Probe.Docker docker -> new DockerProber(network(), dockerHost, docker, outputLimit);
-      case Probe.OsService unit -> new SystemdProber("systemctl", unit.name());
+  public synchronized Prober prober(CheckDefinition check, int outputLimit) {
+    Probe probe = check.probe();
+    return switch (check.type()) {
+      case HTTP -> new HttpProber(network(), probe, clock, outputLimit);
+      case TCP -> new TcpProber(network(), probe);
+      case UDP -> new UdpProber(network(), probe.udp(), udpWait(check));
+      case GRPC -> new GrpcProber(network(), probe);
+      case H2PING -> new H2PingProber(network(), probe);
+      case SCRIPT -> new ScriptProber(probe.args(), outputLimit);
+      case DOCKER -> new DockerProber(network(), dockerHost, probe, outputLimit);
+      case OS_SERVICE -> new SystemdProber("systemctl", probe.osService());
+      case TTL, ALIAS -> throw new IllegalArgumentException(check.type() + " has no prober");
     };
   }
 

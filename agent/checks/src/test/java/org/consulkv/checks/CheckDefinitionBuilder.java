@@ -1,312 +1,215 @@
 package org.consulkv.checks;
 
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.result.CheckStatus;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a [CheckDefinition] for a test. All fields are optional; by default, H2PING uses TLS.
+/// Builds a [CheckDefinition] for a test. All fields are optional; by default, H2PING uses TLS. A
+/// new component needs no change here: use [#set].
 ///
 /// Threading: confined to one thread.
 public final class CheckDefinitionBuilder {
-  private String id = "";
-  private String name = "";
-  private String notes = "";
-  private String serviceId = "";
-  private String token = "";
-  private @Nullable CheckStatus status;
-  private Duration ttl = Duration.ZERO;
-  private Duration interval = Duration.ZERO;
-  private Duration timeout = Duration.ZERO;
-  private Duration deregisterAfter = Duration.ZERO;
-  private int successBeforePassing;
-  private int failuresBeforeWarning;
-  private int failuresBeforeCritical;
-  private int outputMaxSize;
-  private String http = "";
-  private String method = "";
-  private Map<String, List<String>> header = Map.of();
-  private String body = "";
-  private boolean disableRedirects;
-  private Duration gracePeriod = Duration.ZERO;
-  private List<Integer> expectStatus = List.of();
-  private String expectBody = "";
-  private String rejectBody = "";
-  private int certificateWarningDays;
-  private String tcp = "";
-  private boolean tcpUseTls;
-  private String udp = "";
-  private String grpc = "";
-  private boolean grpcUseTls;
-  private String h2ping = "";
-  private boolean h2pingUseTls = true;
-  private List<String> args = List.of();
-  private String shell = "";
-  private String dockerContainerId = "";
-  private String osService = "";
-  private String aliasNode = "";
-  private String aliasService = "";
-  private String tlsServerName = "";
-  private boolean tlsSkipVerify;
-  private String proxyHttp = "";
+  private static final Map<Class<?>, Object> ZEROS =
+      Map.of(
+          String.class,
+          "",
+          boolean.class,
+          false,
+          int.class,
+          0,
+          Duration.class,
+          Duration.ZERO,
+          List.class,
+          List.of(),
+          Map.class,
+          Map.of());
 
-  public CheckDefinitionBuilder() {}
+  private final @Nullable CheckDefinition base;
+  private final Map<String, Object> values = new HashMap<>();
+
+  public CheckDefinitionBuilder() {
+    base = null;
+    values.put("probe.h2pingUseTls", true);
+  }
 
   public CheckDefinitionBuilder(CheckDefinition from) {
-    id = from.id();
-    name = from.name();
-    notes = from.notes();
-    serviceId = from.serviceId();
-    token = from.token();
-    status = from.status();
-    ttl = from.ttl();
-    interval = from.interval();
-    timeout = from.timeout();
-    deregisterAfter = from.deregisterAfter();
-    successBeforePassing = from.successBeforePassing();
-    failuresBeforeWarning = from.failuresBeforeWarning();
-    failuresBeforeCritical = from.failuresBeforeCritical();
-    outputMaxSize = from.outputMaxSize();
-    http = from.http();
-    method = from.method();
-    header = from.header();
-    body = from.body();
-    disableRedirects = from.disableRedirects();
-    gracePeriod = from.gracePeriod();
-    expectStatus = from.expectStatus();
-    expectBody = from.expectBody();
-    rejectBody = from.rejectBody();
-    certificateWarningDays = from.certificateWarningDays();
-    tcp = from.tcp();
-    tcpUseTls = from.tcpUseTls();
-    udp = from.udp();
-    grpc = from.grpc();
-    grpcUseTls = from.grpcUseTls();
-    h2ping = from.h2ping();
-    h2pingUseTls = from.h2pingUseTls();
-    args = from.args();
-    shell = from.shell();
-    dockerContainerId = from.dockerContainerId();
-    osService = from.osService();
-    aliasNode = from.aliasNode();
-    aliasService = from.aliasService();
-    tlsServerName = from.tlsServerName();
-    tlsSkipVerify = from.tlsSkipVerify();
-    proxyHttp = from.proxyHttp();
+    base = from;
+  }
+
+  /// Sets the component at a path, such as `probe.tls.skipVerify`.
+  public CheckDefinitionBuilder set(String path, Object value) {
+    values.put(path, value);
+    return this;
+  }
+
+  public CheckDefinitionBuilder thresholds(int passing, int warning, int critical) {
+    return set("successBeforePassing", passing)
+        .set("failuresBeforeWarning", warning)
+        .set("failuresBeforeCritical", critical);
   }
 
   public CheckDefinitionBuilder id(String value) {
-    id = value;
-    return this;
+    return set("id", value);
   }
 
   public CheckDefinitionBuilder name(String value) {
-    name = value;
-    return this;
+    return set("name", value);
   }
 
   public CheckDefinitionBuilder serviceId(String value) {
-    serviceId = value;
-    return this;
+    return set("serviceId", value);
   }
 
   public CheckDefinitionBuilder token(String value) {
-    token = value;
-    return this;
+    return set("token", value);
   }
 
   public CheckDefinitionBuilder ttl(Duration value) {
-    ttl = value;
-    return this;
+    return set("ttl", value);
   }
 
   public CheckDefinitionBuilder interval(Duration value) {
-    interval = value;
-    return this;
+    return set("interval", value);
   }
 
   public CheckDefinitionBuilder timeout(Duration value) {
-    timeout = value;
-    return this;
-  }
-
-  /// How many results in a row change the status; zero if not configured.
-  public CheckDefinitionBuilder thresholds(int passing, int warning, int critical) {
-    successBeforePassing = passing;
-    failuresBeforeWarning = warning;
-    failuresBeforeCritical = critical;
-    return this;
-  }
-
-  public CheckDefinitionBuilder outputMaxSize(int value) {
-    outputMaxSize = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder http(String value) {
-    http = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder method(String value) {
-    method = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder header(Map<String, List<String>> value) {
-    header = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder body(String value) {
-    body = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder disableRedirects(boolean value) {
-    disableRedirects = value;
-    return this;
+    return set("timeout", value);
   }
 
   public CheckDefinitionBuilder gracePeriod(Duration value) {
-    gracePeriod = value;
-    return this;
+    return set("gracePeriod", value);
   }
 
-  public CheckDefinitionBuilder expectStatus(List<Integer> value) {
-    expectStatus = value;
-    return this;
+  public CheckDefinitionBuilder outputMaxSize(int value) {
+    return set("outputMaxSize", value);
   }
 
-  public CheckDefinitionBuilder expectBody(String value) {
-    expectBody = value;
-    return this;
+  public CheckDefinitionBuilder http(String value) {
+    return set("probe.http", value);
   }
 
-  public CheckDefinitionBuilder rejectBody(String value) {
-    rejectBody = value;
-    return this;
+  public CheckDefinitionBuilder method(String value) {
+    return set("probe.method", value);
   }
 
-  public CheckDefinitionBuilder certificateWarningDays(int value) {
-    certificateWarningDays = value;
-    return this;
+  public CheckDefinitionBuilder body(String value) {
+    return set("probe.body", value);
   }
 
   public CheckDefinitionBuilder tcp(String value) {
-    tcp = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder tcpUseTls(boolean value) {
-    tcpUseTls = value;
-    return this;
+    return set("probe.tcp", value);
   }
 
   public CheckDefinitionBuilder udp(String value) {
-    udp = value;
-    return this;
+    return set("probe.udp", value);
   }
 
   public CheckDefinitionBuilder grpc(String value) {
-    grpc = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder grpcUseTls(boolean value) {
-    grpcUseTls = value;
-    return this;
+    return set("probe.grpc", value);
   }
 
   public CheckDefinitionBuilder h2ping(String value) {
-    h2ping = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder h2pingUseTls(boolean value) {
-    h2pingUseTls = value;
-    return this;
-  }
-
-  public CheckDefinitionBuilder args(List<String> value) {
-    args = value;
-    return this;
+    return set("probe.h2ping", value);
   }
 
   public CheckDefinitionBuilder shell(String value) {
-    shell = value;
-    return this;
+    return set("probe.shell", value);
   }
 
   public CheckDefinitionBuilder dockerContainerId(String value) {
-    dockerContainerId = value;
-    return this;
+    return set("probe.dockerContainerId", value);
   }
 
   public CheckDefinitionBuilder osService(String value) {
-    osService = value;
-    return this;
+    return set("probe.osService", value);
+  }
+
+  public CheckDefinitionBuilder disableRedirects(boolean value) {
+    return set("probe.disableRedirects", value);
+  }
+
+  public CheckDefinitionBuilder tcpUseTls(boolean value) {
+    return set("probe.tcpUseTls", value);
+  }
+
+  public CheckDefinitionBuilder grpcUseTls(boolean value) {
+    return set("probe.grpcUseTls", value);
+  }
+
+  public CheckDefinitionBuilder h2pingUseTls(boolean value) {
+    return set("probe.h2pingUseTls", value);
+  }
+
+  public CheckDefinitionBuilder header(Map<String, List<String>> value) {
+    return set("probe.header", value);
+  }
+
+  public CheckDefinitionBuilder args(List<String> value) {
+    return set("probe.args", value);
+  }
+
+  public CheckDefinitionBuilder expectStatus(List<Integer> value) {
+    return set("probe.expectations.statuses", value);
+  }
+
+  public CheckDefinitionBuilder expectBody(String value) {
+    return set("probe.expectations.expectBody", value);
+  }
+
+  public CheckDefinitionBuilder rejectBody(String value) {
+    return set("probe.expectations.rejectBody", value);
+  }
+
+  public CheckDefinitionBuilder certificateWarningDays(int value) {
+    return set("probe.expectations.certificateWarningDays", value);
   }
 
   public CheckDefinitionBuilder aliasNode(String value) {
-    aliasNode = value;
-    return this;
+    return set("probe.alias.node", value);
   }
 
   public CheckDefinitionBuilder aliasService(String value) {
-    aliasService = value;
-    return this;
+    return set("probe.alias.serviceId", value);
   }
 
   public CheckDefinitionBuilder tlsSkipVerify(boolean value) {
-    tlsSkipVerify = value;
-    return this;
+    return set("probe.tls.skipVerify", value);
   }
 
-  /// Creates the definition without validating it, see [CheckDefinition#fault].
   public CheckDefinition build() {
-    return new CheckDefinition(
-        id,
-        name,
-        notes,
-        serviceId,
-        token,
-        status,
-        ttl,
-        interval,
-        timeout,
-        deregisterAfter,
-        gracePeriod,
-        successBeforePassing,
-        failuresBeforeWarning,
-        failuresBeforeCritical,
-        outputMaxSize,
-        http,
-        method,
-        header,
-        body,
-        disableRedirects,
-        expectStatus,
-        expectBody,
-        rejectBody,
-        certificateWarningDays,
-        tcp,
-        tcpUseTls,
-        udp,
-        grpc,
-        grpcUseTls,
-        h2ping,
-        h2pingUseTls,
-        args,
-        shell,
-        dockerContainerId,
-        osService,
-        aliasNode,
-        aliasService,
-        tlsServerName,
-        tlsSkipVerify,
-        proxyHttp);
+    Map<String, Object> unused = new HashMap<>(values);
+    try {
+      CheckDefinition built = create(CheckDefinition.class, "", base, unused);
+      if (!unused.isEmpty()) {
+        throw new IllegalArgumentException("unknown components: " + unused.keySet());
+      }
+      return built;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static <R> R create(
+      Class<R> type, String prefix, @Nullable Object from, Map<String, Object> unused)
+      throws ReflectiveOperationException {
+    RecordComponent[] components = Objects.requireNonNull(type.getRecordComponents());
+    Class<?>[] types = new Class<?>[components.length];
+    @Nullable Object[] arguments = new Object[components.length];
+    for (int i = 0; i < components.length; i++) {
+      String path = prefix + components[i].getName();
+      types[i] = components[i].getType();
+      Object old = from == null ? ZEROS.get(types[i]) : components[i].getAccessor().invoke(from);
+      if (unused.containsKey(path)) {
+        arguments[i] = unused.remove(path);
+      } else {
+        arguments[i] = types[i].isRecord() ? create(types[i], path + ".", old, unused) : old;
+      }
+    }
+    return type.getConstructor(types).newInstance(arguments);
   }
 }

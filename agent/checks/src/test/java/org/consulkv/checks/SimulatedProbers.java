@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.Prober.ProberFactory;
 import org.consulkv.checks.result.CheckResult;
@@ -54,7 +53,7 @@ final class SimulatedProbers implements ProberFactory {
   }
 
   @Override
-  public Prober prober(Probe.Active probe, CheckDefinition check, int outputLimit) {
+  public Prober prober(CheckDefinition check, int outputLimit) {
     return new Prober() {
       @Override
       public Running start(Consumer<CheckResult> done) {

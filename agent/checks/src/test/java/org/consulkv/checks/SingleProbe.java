@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.Prober;
 import org.consulkv.checks.probe.network.CheckTls;
 import org.consulkv.checks.result.CheckResult;
@@ -47,7 +46,7 @@ public final class SingleProbe implements AutoCloseable {
   public Prober prober(CheckDefinition check) {
     CheckDefinition timed =
         new CheckDefinitionBuilder(check).interval(Duration.ofSeconds(10)).build();
-    return probers.prober((Probe.Active) timed.probe(), timed, 4096);
+    return probers.prober(timed, 4096);
   }
 
   @Override

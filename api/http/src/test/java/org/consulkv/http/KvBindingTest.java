@@ -112,7 +112,7 @@ class KvBindingTest {
     CheckDefinition definition = OwnChecks.definition(own());
     assertThat(own().node()).isEqualTo("node1");
     assertThat(own().target()).isEqualTo("https://h/ready");
-    assertThat(definition.http()).isEqualTo("https://me:secret@h/ready");
+    assertThat(definition.probe().http()).isEqualTo("https://me:secret@h/ready");
     assertThat(definition.interval()).isEqualTo(Duration.ofSeconds(10));
     assertThat(own().definition().toUtf8().replace('"', '\''))
         .contains(
@@ -189,7 +189,7 @@ class KvBindingTest {
     var stored =
         new Binding.OwnCheck(
             "n", "tcp", "localhost", definition, Duration.ZERO, "critical", Duration.ZERO);
-    assertThat(OwnChecks.definition(stored).tcp()).isEqualTo("localhost");
+    assertThat(OwnChecks.definition(stored).probe().tcp()).isEqualTo("localhost");
   }
 
   @Test

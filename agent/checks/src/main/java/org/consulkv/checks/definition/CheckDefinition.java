@@ -1,12 +1,7 @@
 package org.consulkv.checks.definition;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.result.CheckStatus;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout of one run; zero for the default of its type
 /// @param deregisterAfter zero to never deregister the service
 /// @param gracePeriod see `GracePeriod`; zero for none
-/// @param expectStatus this and the next three fields are the [HttpExpectations]
 /// @param failuresBeforeWarning zero for the value of `failuresBeforeCritical`
-/// @param shell has no effect, because `args` are executed as they are
 /// @param outputMaxSize zero for the agent's setting
+/// @param probe the fields that depend on the type of the check
 public record CheckDefinition(
     String id,
     String name,
@@ -42,43 +36,13 @@ public record CheckDefinition(
     int failuresBeforeWarning,
     int failuresBeforeCritical,
     int outputMaxSize,
-    String http,
-    String method,
-    Map<String, List<String>> header,
-    String body,
-    boolean disableRedirects,
-    List<Integer> expectStatus,
-    String expectBody,
-    String rejectBody,
-    int certificateWarningDays,
-    String tcp,
-    boolean tcpUseTls,
-    String udp,
-    String grpc,
-    boolean grpcUseTls,
-    String h2ping,
-    boolean h2pingUseTls,
-    List<String> args,
-    String shell,
-    String dockerContainerId,
-    String osService,
-    String aliasNode,
-    String aliasService,
-    String tlsServerName,
-    boolean tlsSkipVerify,
-    String proxyHttp) {
+    Probe probe) {
 
-  /// A definition without fields. As in the API, H2PING uses TLS by default.
+  /// A definition without fields.
   public static final CheckDefinition EMPTY = of("", "", Duration.ZERO, "");
 
   /// The minimum interval.
   public static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
-
-  public CheckDefinition {
-    header = copyOf(header);
-    expectStatus = List.copyOf(expectStatus);
-    args = List.copyOf(args);
-  }
 
   /// A check that connects to `host:port`.
   public static CheckDefinition ofTcp(String name, String address, Duration interval) {
@@ -108,31 +72,7 @@ public record CheckDefinition(
         0,
         0,
         0,
-        "",
-        "",
-        Map.of(),
-        "",
-        false,
-        List.of(),
-        "",
-        "",
-        0,
-        tcp,
-        false,
-        "",
-        "",
-        false,
-        "",
-        true,
-        List.of(),
-        "",
-        "",
-        "",
-        "",
-        aliasService,
-        "",
-        false,
-        "");
+        Probe.of(tcp, aliasService));
   }
 
   /// Uses the name as the id if there is none.
@@ -166,31 +106,7 @@ public record CheckDefinition(
         failuresBeforeWarning,
         failuresBeforeCritical,
         outputMaxSize,
-        http,
-        method,
-        header,
-        body,
-        disableRedirects,
-        expectStatus,
-        expectBody,
-        rejectBody,
-        certificateWarningDays,
-        tcp,
-        tcpUseTls,
-        udp,
-        grpc,
-        grpcUseTls,
-        h2ping,
-        h2pingUseTls,
-        args,
-        shell,
-        dockerContainerId,
-        osService,
-        aliasNode,
-        aliasService,
-        tlsServerName,
-        tlsSkipVerify,
-        proxyHttp);
+        probe);
   }
 
   /// Why the definition is invalid, as an error message of the API without its first words,
@@ -200,7 +116,7 @@ public record CheckDefinition(
         .or(() -> FoldedName.problem("ServiceID", serviceId))
         .or(this::scheduleFault)
         .or(this::graceFault)
-        .or(() -> expectations().fault(probe()));
+        .or(() -> probe.expectations().fault(probe));
   }
 
   private Optional<String> graceFault() {
@@ -210,10 +126,6 @@ public record CheckDefinition(
     return isAlias() && gracePeriod.isPositive()
         ? Optional.of("GracePeriod cannot be set for Alias checks")
         : Optional.empty();
-  }
-
-  private HttpExpectations expectations() {
-    return new HttpExpectations(expectStatus, expectBody, rejectBody, certificateWarningDays);
   }
 
   private Optional<String> scheduleFault() {
@@ -242,64 +154,21 @@ public record CheckDefinition(
     return hasTtl ? Optional.of("TTL must be not be set for Alias checks") : Optional.empty();
   }
 
-  /// The probe of the check. If several types are defined, the first one counts of: alias, gRPC,
-  /// H2PING, HTTP, TCP, UDP, Docker, script, OS service, TTL.
-  public Probe probe() {
-    Probe.Tls tls = new Probe.Tls(tlsServerName, tlsSkipVerify);
-    if (isAlias()) {
-      return new Probe.Alias(aliasNode, aliasService);
-    } else if (!grpc.isEmpty()) {
-      return new Probe.Grpc(grpc, grpcUseTls, tls);
-    } else if (!h2ping.isEmpty()) {
-      return new Probe.H2Ping(h2ping, h2pingUseTls, tls);
-    } else if (!http.isEmpty()) {
-      String url = proxyHttp.isEmpty() ? http : proxyHttp;
-      return new Probe.Http(url, method, header, body, disableRedirects, tls, expectations());
-    } else if (!tcp.isEmpty()) {
-      return new Probe.Tcp(tcp, tcpUseTls, tls);
-    } else if (!udp.isEmpty()) {
-      return new Probe.Udp(udp);
-    } else if (!args.isEmpty()) {
-      return dockerContainerId.isEmpty()
-          ? new Probe.Script(args)
-          : new Probe.Docker(dockerContainerId, args);
-    } else if (!osService.isEmpty()) {
-      return new Probe.OsService(osService);
-    }
-    return new Probe.Ttl();
+  public Probe.Type type() {
+    return probe.type();
   }
 
-  /// Whether it defines several probes, of which only [#probe] runs.
-  public boolean hasSeveralProbes() {
-    long targets =
-        Stream.of(grpc, h2ping, http, tcp, udp, osService).filter(it -> !it.isEmpty()).count();
-    return targets + (args.isEmpty() && dockerContainerId.isEmpty() ? 0 : 1) + (isAlias() ? 1 : 0)
-        > 1;
-  }
-
-  /// The API's name of its type: `http`, `ttl`, …
-  public String type() {
-    return probe().type();
-  }
-
-  boolean isAlias() {
-    return !aliasNode.isEmpty() || !aliasService.isEmpty();
+  private boolean isAlias() {
+    return type() == Probe.Type.ALIAS;
   }
 
   /// Whether it runs at an interval.
-  boolean isPeriodic() {
-    return probe() instanceof Probe.Active;
+  public boolean isPeriodic() {
+    return type().kind() != Probe.Kind.PASSIVE;
   }
 
   /// The status before the first result.
   public CheckStatus initialStatus() {
     return status == null ? CheckStatus.CRITICAL : status;
-  }
-
-  /// An immutable copy of HTTP headers, in their order.
-  static Map<String, List<String>> copyOf(Map<String, List<String>> header) {
-    Map<String, List<String>> copy = new LinkedHashMap<>();
-    header.forEach((name, values) -> copy.put(name, List.copyOf(values)));
-    return Collections.unmodifiableMap(copy);
   }
 }

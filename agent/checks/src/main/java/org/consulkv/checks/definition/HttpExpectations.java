@@ -40,7 +40,7 @@ public record HttpExpectations(
 
   /// Why a check with this probe cannot have these expectations; empty if it can.
   Optional<String> fault(Probe probe) {
-    if (!(probe instanceof Probe.Http http)) {
+    if (probe.type() != Probe.Type.HTTP) {
       return statuses.isEmpty() && !readsBody() && !readsCertificates()
           ? Optional.empty()
           : Optional.of(
@@ -49,11 +49,11 @@ public record HttpExpectations(
     } else if (statuses.size() > MAX_STATUSES
         || statuses.stream().anyMatch(code -> code < 100 || code > 599)) {
       return Optional.of("ExpectStatus must be at most " + MAX_STATUSES + " codes from 100 to 599");
-    } else if (readsBody() && http.method().equals("HEAD")) {
+    } else if (readsBody() && probe.method().equals("HEAD")) {
       return Optional.of("ExpectBody and RejectBody cannot be set for the method HEAD");
     } else if (certificateWarningDays < 0 || certificateWarningDays > MAX_WARNING_DAYS) {
       return Optional.of("CertificateWarningDays must be from 0 to " + MAX_WARNING_DAYS);
-    } else if (readsCertificates() && !Ascii.lower(http.url()).startsWith("https://")) {
+    } else if (readsCertificates() && !Ascii.lower(probe.url()).startsWith("https://")) {
       return Optional.of("CertificateWarningDays needs a URL that starts with https://");
     }
     return patternFault("ExpectBody", expectBody).or(() -> patternFault("RejectBody", rejectBody));

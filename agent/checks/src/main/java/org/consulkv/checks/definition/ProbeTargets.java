@@ -12,16 +12,16 @@ public final class ProbeTargets {
 
   /// Returns what is wrong with the target, and an example; empty if it can be probed. `{value}`
   /// stands for a host with a port.
-  public static Optional<String> fault(CheckDefinition check) {
-    if (!isUsable(check.http(), url -> HttpTarget.parse(url).hostPort())) {
+  public static Optional<String> fault(Probe probe) {
+    if (!isUsable(probe.http(), url -> HttpTarget.parse(url).hostPort())) {
       return Optional.of(
           "the HTTP target must be a URL with http:// or https://, such as"
               + " http://{value}/health or http://localhost:8080/health");
     }
-    if (!isUsable(check.tcp(), HostPort::parse)) {
+    if (!isUsable(probe.tcp(), HostPort::parse)) {
       return Optional.of("the TCP target must be HOST:PORT, such as localhost:8080");
     }
-    if (!isUsable(check.grpc(), target -> HostPort.parse(target.split("/", 2)[0]))) {
+    if (!isUsable(probe.grpc(), target -> HostPort.parse(target.split("/", 2)[0]))) {
       return Optional.of(
           "the gRPC target must be HOST:PORT or HOST:PORT/SERVICE, such as localhost:8080");
     }

@@ -3,7 +3,6 @@ package org.consulkv.checks.probe;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckResult;
 
 /// Runs one kind of probe repeatedly. The caller is responsible for the timeout.
@@ -42,8 +41,9 @@ public interface Prober {
 
   /// Creates probers and owns their shared resources.
   interface ProberFactory extends AutoCloseable {
+    /// @param check a periodic one
     /// @param outputLimit limit of a result's output in bytes
-    Prober prober(Probe.Active probe, CheckDefinition check, int outputLimit);
+    Prober prober(CheckDefinition check, int outputLimit);
 
     @Override
     void close();

@@ -58,20 +58,82 @@ class CheckDefinitionTest {
 
   @Test
   void hasOneTypeEvenIfSeveralAreDefined() {
-    assertThat(check().http("http://x").tcp("y:1").build().type()).isEqualTo("http");
+    assertThat(check().http("http://x").tcp("y:1").build().type().text()).isEqualTo("http");
+  }
+
+  @Test
+  void takesTheFirstOfSeveralTypes() {
+    CheckDefinitionBuilder check =
+        check()
+            .aliasNode("n")
+            .grpc("a:1")
+            .h2ping("a:1")
+            .http("http://a")
+            .tcp("a:1")
+            .udp("a:1")
+            .dockerContainerId("a")
+            .args(List.of(""))
+            .osService("a");
+
+    assertThat(
+            List.of(
+                check.build(),
+                check.aliasNode("").build(),
+                check.grpc("").build(),
+                check.h2ping("").build(),
+                check.http("").build(),
+                check.tcp("").build(),
+                check.udp("").build(),
+                check.dockerContainerId("").build(),
+                check.args(List.of()).build(),
+                check.osService("").build()))
+        .extracting(it -> it.type().text())
+        .containsExactly(
+            "alias",
+            "grpc",
+            "h2ping",
+            "http",
+            "tcp",
+            "udp",
+            "docker",
+            "script",
+            "os_service",
+            "ttl");
+  }
+
+  @Test
+  void countsAContainerAndItsCommandAsOneType() {
+    CheckDefinitionBuilder docker = check().dockerContainerId("a").args(List.of("true"));
+
+    assertThat(docker.build().probe().hasSeveralTypes()).isFalse();
+    assertThat(docker.tcp("a:1").build().probe().hasSeveralTypes()).isTrue();
+    assertThat(docker.args(List.of()).build().probe().hasSeveralTypes()).isTrue();
+    assertThat(docker.dockerContainerId("").build().probe().hasSeveralTypes()).isFalse();
+  }
+
+  @Test
+  void treatsCommandsInContainersAsScripts() {
+    CheckDefinition script = check().args(List.of("true")).build();
+    CheckDefinition docker = new CheckDefinitionBuilder(script).dockerContainerId("a").build();
+    CheckDefinition unit = check().osService("nginx").build();
+
+    assertThat(List.of(script, docker, unit))
+        .filteredOn(
+            it -> CheckSettings.DEFAULT.refusal(it, CheckSettings.Origin.REMOTE).isPresent())
+        .containsExactly(script, docker);
   }
 
   @Test
   void hasTheTypeOfItsFields() {
-    assertThat(check().build().type()).isEqualTo("ttl");
-    assertThat(check().args(List.of("true")).build().type()).isEqualTo("script");
-    assertThat(check().args(List.of("true")).dockerContainerId("a").build().type())
+    assertThat(check().build().type().text()).isEqualTo("ttl");
+    assertThat(check().args(List.of("true")).build().type().text()).isEqualTo("script");
+    assertThat(check().args(List.of("true")).dockerContainerId("a").build().type().text())
         .isEqualTo("docker");
-    assertThat(check().grpc("a:1").build().type()).isEqualTo("grpc");
-    assertThat(check().h2ping("a:1").build().type()).isEqualTo("h2ping");
-    assertThat(check().udp("a:1").build().type()).isEqualTo("udp");
-    assertThat(check().osService("nginx").build().type()).isEqualTo("os_service");
-    assertThat(check().aliasNode("n").build().type()).isEqualTo("alias");
+    assertThat(check().grpc("a:1").build().type().text()).isEqualTo("grpc");
+    assertThat(check().h2ping("a:1").build().type().text()).isEqualTo("h2ping");
+    assertThat(check().udp("a:1").build().type().text()).isEqualTo("udp");
+    assertThat(check().osService("nginx").build().type().text()).isEqualTo("os_service");
+    assertThat(check().aliasNode("n").build().type().text()).isEqualTo("alias");
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.FieldSource;
@@ -28,6 +29,39 @@ public final class CheckJson {
   /// An invalid status is read as none; see [#hasInvalidStatus].
   private static final JsonType<CheckStatus> STATUS =
       TEXT.as(CheckStatus::text, text -> CheckStatus.of(text).orElse(null));
+
+  /// Keys store their own checks as JSON and compare the bytes, so the order must not change.
+  private static final JsonMapping<Probe> PROBE =
+      JsonMapping.of(Probe.class)
+          .field("HTTP")
+          .field("Method")
+          .field("Header")
+          .field("Body")
+          .field("DisableRedirects", alias("disable_redirects"))
+          .field("ExpectStatus", "expectations.statuses", INT32.list(), alias("expect_status"))
+          .field("ExpectBody", "expectations.expectBody", alias("expect_body"))
+          .field("RejectBody", "expectations.rejectBody", alias("reject_body"))
+          .field(
+              "CertificateWarningDays",
+              "expectations.certificateWarningDays",
+              alias("certificate_warning_days"))
+          .field("TCP")
+          .field("TCPUseTLS", alias("tcp_use_tls"))
+          .field("UDP")
+          .field("GRPC")
+          .field("GRPCUseTLS", alias("grpc_use_tls"))
+          .field("H2PING")
+          .field("H2PingUseTLS", orElse(true), alias("h2ping_use_tls"))
+          .field("TLSServerName", "tls.serverName", alias("tls_server_name"))
+          .field("TLSSkipVerify", "tls.skipVerify", alias("tls_skip_verify"))
+          .field("ProxyHTTP")
+          .field("Args", INPUT_ONLY)
+          .field("ScriptArgs", "args", alias("script_args"), readBy(CheckJson::args))
+          .field("Shell")
+          .field("DockerContainerID", alias("docker_container_id"))
+          .field("OSService", alias("os_service"))
+          .field("AliasNode", "alias.node", alias("alias_node"))
+          .field("AliasService", "alias.serviceId", alias("alias_service"));
 
   /// The form of files. Fields that are missing, such as the id, stay empty.
   public static final JsonMapping<CheckDefinition> DEFINITION =
@@ -52,32 +86,7 @@ public final class CheckJson {
           .field("FailuresBeforeWarning", alias("failures_before_warning"))
           .field("FailuresBeforeCritical", alias("failures_before_critical"))
           .field("OutputMaxSize", alias("output_max_size"))
-          .field("HTTP")
-          .field("Method")
-          .field("Header")
-          .field("Body")
-          .field("DisableRedirects", alias("disable_redirects"))
-          .field("ExpectStatus", INT32.list(), alias("expect_status"))
-          .field("ExpectBody", alias("expect_body"))
-          .field("RejectBody", alias("reject_body"))
-          .field("CertificateWarningDays", alias("certificate_warning_days"))
-          .field("TCP")
-          .field("TCPUseTLS", alias("tcp_use_tls"))
-          .field("UDP")
-          .field("GRPC")
-          .field("GRPCUseTLS", alias("grpc_use_tls"))
-          .field("H2PING")
-          .field("H2PingUseTLS", orElse(true), alias("h2ping_use_tls"))
-          .field("TLSServerName", alias("tls_server_name"))
-          .field("TLSSkipVerify", alias("tls_skip_verify"))
-          .field("ProxyHTTP")
-          .field("Args", INPUT_ONLY)
-          .field("ScriptArgs", "args", alias("script_args"), readBy(CheckJson::args))
-          .field("Shell")
-          .field("DockerContainerID", alias("docker_container_id"))
-          .field("OSService", alias("os_service"))
-          .field("AliasNode", alias("alias_node"))
-          .field("AliasService", alias("alias_service"))
+          .include("probe", PROBE)
           .changeAll(_ -> OMIT_EMPTY)
           .always("H2PingUseTLS");
 

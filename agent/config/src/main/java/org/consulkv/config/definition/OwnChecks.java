@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe.Type;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
@@ -21,7 +22,7 @@ import org.consulkv.state.kv.Binding.OwnCheck;
 /// Converts between the definition of a check and the form in which a key stores its own check.
 public final class OwnChecks {
   /// The types that execute nothing on the agent's machine and read nothing of its state.
-  private static final Set<String> TYPES = Set.of("http", "tcp", "grpc", "ttl");
+  private static final Set<Type> TYPES = Set.of(Type.HTTP, Type.TCP, Type.GRPC, Type.TTL);
 
   private static final int MAX_DEFINITION_BYTES = 8192;
   private static final Duration MAX_DURATION = Duration.ofDays(3650);
@@ -42,8 +43,8 @@ public final class OwnChecks {
   /// Returns why a key cannot have this check; empty if it can.
   public static Optional<String> fault(CheckDefinition definition) {
     if (!TYPES.contains(definition.type())
-        || definition.hasSeveralProbes()
-        || !definition.dockerContainerId().isEmpty()) {
+        || definition.probe().hasSeveralTypes()
+        || !definition.probe().dockerContainerId().isEmpty()) {
       return Optional.of(
           "a key's own check must have exactly one of HTTP, TCP, GRPC and TTL; register a check of"
               + " another type with the agent, and name it");
@@ -73,10 +74,10 @@ public final class OwnChecks {
   public static OwnCheck of(String node, CheckDefinition definition) {
     return new OwnCheck(
         node,
-        definition.type(),
+        definition.type().text(),
         target(definition),
         Bytes.owning(CANONICAL.bytes(definition)),
-        definition.type().equals("ttl") ? definition.ttl() : Duration.ZERO,
+        definition.type() == Type.TTL ? definition.ttl() : Duration.ZERO,
         definition.initialStatus().text(),
         definition.gracePeriod());
   }
@@ -101,8 +102,7 @@ public final class OwnChecks {
 
   /// The target is shown to more callers than the definition, so it has no password.
   public static String target(CheckDefinition definition) {
-    return USER_INFO.matcher(definition.http()).replaceFirst("")
-        + definition.tcp()
-        + definition.grpc();
+    String target = definition.probe().target();
+    return definition.type() == Type.HTTP ? USER_INFO.matcher(target).replaceFirst("") : target;
   }
 }

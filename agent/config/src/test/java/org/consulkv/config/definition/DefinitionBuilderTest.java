@@ -56,7 +56,7 @@ class DefinitionBuilderTest {
         .containsExactly("service:w1:1", "service:w1:2");
     CheckDefinition http = web.checks().getFirst();
     assertThat(http.interval()).isEqualTo(Duration.ofSeconds(10));
-    assertThat(http.header()).containsExactly(Map.entry("A", List.of("b", "c")));
+    assertThat(http.probe().header()).containsExactly(Map.entry("A", List.of("b", "c")));
   }
 
   @Test

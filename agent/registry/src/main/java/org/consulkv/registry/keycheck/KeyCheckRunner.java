@@ -10,7 +10,6 @@ import java.util.function.Function;
 import org.consulkv.base.time.Durations;
 import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.CheckListener;
 import org.consulkv.config.definition.OwnChecks;
@@ -189,7 +188,7 @@ public final class KeyCheckRunner implements AutoCloseable {
     CheckDefinition definition =
         OwnChecks.definition(
             new Binding.OwnCheck(node, check.type(), "", check.definition(), Duration.ZERO, ""));
-    if (definition.probe() instanceof Probe.Ttl) {
+    if (!definition.isPeriodic()) {
       throw new IllegalArgumentException("it has no target");
     }
     String target = OwnChecks.target(definition).split("\\?", 2)[0];

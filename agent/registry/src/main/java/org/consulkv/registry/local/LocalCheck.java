@@ -43,7 +43,7 @@ public record LocalCheck(
             definition.serviceId(),
             service == null ? "" : service.name(),
             service == null ? null : service.tags(),
-            ofItsService || origin == Origin.REMOTE ? definition.type() : "",
+            ofItsService || origin == Origin.REMOTE ? definition.type().text() : "",
             ofItsService ? "" : GoDuration.format(definition.interval()),
             ofItsService ? "" : GoDuration.format(definition.timeout()),
             0,

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
@@ -93,7 +92,7 @@ final class RegistrationBudget {
     long bytes = HeapSize.of(services);
     for (LocalCheck check : checks) {
       bytes += HeapSize.of(check.with("", "")) + outputBytes;
-      if (check.definition() != null && check.definition().probe() instanceof Probe.Active) {
+      if (check.definition() != null && check.definition().isPeriodic()) {
         bytes += PROBE_BYTES;
       }
     }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.config.definition.Definitions;
 import org.consulkv.config.definition.Sidecar.SidecarPorts;
 import org.consulkv.state.catalog.Proxy;
@@ -51,7 +50,7 @@ class SidecarTest {
     assertThat(proxy.localServiceAddress()).isEqualTo("127.0.0.1");
     assertThat(proxy.localServicePort()).isEqualTo(80);
     assertThat(agent.state.checksOf(sidecar.id()).stream().map(LocalCheck::definition))
-        .extracting(CheckDefinition::tcp, CheckDefinition::aliasService)
+        .extracting(it -> it.probe().tcp(), it -> it.probe().alias().serviceId())
         .containsExactly(
             org.assertj.core.api.Assertions.tuple("127.0.0.1:21000", ""),
             org.assertj.core.api.Assertions.tuple("", "web1"));
@@ -73,7 +72,7 @@ class SidecarTest {
     assertThat(sidecar.mesh().proxy().localServicePort()).isEqualTo(8080);
     assertThat(sidecar.mesh().proxy().localServiceAddress()).isEqualTo("10.0.0.1");
     assertThat(agent.state.check("service:web-sidecar-proxy:1").orElseThrow().definition())
-        .extracting(CheckDefinition::tcp)
+        .extracting(it -> it.probe().tcp())
         .isEqualTo("[::1]:5");
   }
 

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.checks.definition.Probe;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
 import org.consulkv.environment.Version;
@@ -120,7 +121,7 @@ public final class AgentSelfBuilder {
   }
 
   private static boolean isTtl(LocalCheck check) {
-    return check.definition() != null && check.definition().type().equals("ttl");
+    return check.definition() != null && check.definition().type() == Probe.Type.TTL;
   }
 
   private SortedMap<String, String> agent() {

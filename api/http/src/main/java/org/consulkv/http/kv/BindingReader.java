@@ -13,6 +13,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.ProbeTarget;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.checks.definition.CheckDefinition;
+import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.definition.ProbeTargets;
 import org.consulkv.checks.probe.network.RefusedAddresses;
 import org.consulkv.config.definition.CheckJson;
@@ -153,14 +154,14 @@ public final class BindingReader {
       throw KvParameters.invalid("probe-from", probeFrom, "agent or servers");
     }
     CheckDefinition definition = fields == null ? null : definition(fields);
-    if (!probeFrom.isEmpty() && (definition == null || definition.type().equals("ttl"))) {
+    if (!probeFrom.isEmpty() && (definition == null || definition.type() == Probe.Type.TTL)) {
       throw ApiRequest.badRequest(
           "Invalid probe-from: needs a check of the type " + choices(PROBES));
     }
     if (definition == null) {
       return null;
     }
-    String target = definition.http() + definition.tcp() + definition.grpc();
+    String target = definition.probe().target();
     if (target.contains(ProbeTarget.VALUE) && !ProbeTarget.followsValue(target)) {
       throw ApiRequest.badRequest(
           "Invalid check: {value} stands for HOST:PORT and for no other part of the target,"
@@ -180,13 +181,13 @@ public final class BindingReader {
       throw ApiRequest.badRequest("Bad check status");
     }
     CheckDefinition definition = CheckJson.REQUEST.read(fields);
-    if (!definition.type().equals("ttl") && definition.interval().isZero()) {
+    if (definition.type() != Probe.Type.TTL && definition.interval().isZero()) {
       ObjectNode interval = JsonNodeFactory.instance.objectNode().put("Interval", DEFAULT_INTERVAL);
       definition = INTERVAL.readOver(definition, JsonObject.of(interval));
     }
     Optional<String> fault = OwnChecks.fault(definition);
     if (fault.isEmpty()) {
-      fault = ProbeTargets.fault(definition);
+      fault = ProbeTargets.fault(definition.probe());
     }
     if (fault.isPresent()) {
       throw ApiRequest.badRequest("Invalid check: " + fault.get());

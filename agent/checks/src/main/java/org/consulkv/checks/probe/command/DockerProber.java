@@ -36,11 +36,10 @@ public final class DockerProber implements Prober {
 
   private final ProbeNetwork network;
   private final DockerHost daemon;
-  private final Probe.Docker probe;
+  private final Probe probe;
   private final int outputLimit;
 
-  public DockerProber(
-      ProbeNetwork network, DockerHost daemon, Probe.Docker probe, int outputLimit) {
+  public DockerProber(ProbeNetwork network, DockerHost daemon, Probe probe, int outputLimit) {
     this.network = network;
     this.daemon = daemon;
     this.probe = probe;
@@ -78,7 +77,7 @@ public final class DockerProber implements Prober {
 
     void create() {
       OutputBuffer answer = new OutputBuffer(RESPONSE_BYTES);
-      String container = URLEncoder.encode(probe.containerId(), StandardCharsets.UTF_8);
+      String container = URLEncoder.encode(probe.dockerContainerId(), StandardCharsets.UTF_8);
       String path = "/containers/" + container.replace("+", "%20") + "/exec";
       call(
           "POST",
@@ -138,7 +137,7 @@ public final class DockerProber implements Prober {
               "exec "
                   + step
                   + " failed for container "
-                  + probe.containerId()
+                  + probe.dockerContainerId()
                   + " with status "
                   + response.status().code()
                   + ": "

@@ -35,13 +35,13 @@ public final class HttpProber implements Prober {
   private static final Set<Integer> KEEP_METHOD = Set.of(307, 308);
 
   private final ProbeNetwork network;
-  private final Probe.Http probe;
+  private final Probe probe;
   private final HttpExpectations expected;
   private final Clock clock;
   private final String method;
   private final int outputLimit;
 
-  public HttpProber(ProbeNetwork network, Probe.Http probe, Clock clock, int outputLimit) {
+  public HttpProber(ProbeNetwork network, Probe probe, Clock clock, int outputLimit) {
     this.network = network;
     this.probe = probe;
     this.clock = clock;

@@ -29,7 +29,7 @@ final class HttpRequestWriter {
   /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
   /// @throws IllegalArgumentException if the method or a header is invalid
   static ByteBuf request(
-      Probe.Http probe,
+      Probe probe,
       HttpTarget target,
       String method,
       boolean withBody,
@@ -55,7 +55,7 @@ final class HttpRequestWriter {
     return Unpooled.wrappedBuffer(head.toString().getBytes(StandardCharsets.UTF_8), body);
   }
 
-  private static HttpHeaders headers(Probe.Http probe, HttpTarget target, boolean isOrigin) {
+  private static HttpHeaders headers(Probe probe, HttpTarget target, boolean isOrigin) {
     HttpHeaders headers = new DefaultHttpHeaders(); // validates names and values
     headers.set(HttpHeaderNames.HOST, target.authority());
     headers.set(HttpHeaderNames.USER_AGENT, "Consul Health Check");

@@ -33,13 +33,13 @@ public final class GrpcProber implements Prober {
   private final String service;
   private final boolean tls;
 
-  public GrpcProber(ProbeNetwork network, Probe.Grpc probe) {
-    connector = new Http2Connector(network, probe.useTls(), probe.tls(), true);
-    target = probe.target();
+  public GrpcProber(ProbeNetwork network, Probe probe) {
+    connector = new Http2Connector(network, probe.grpcUseTls(), probe.tls(), true);
+    target = probe.grpc();
     int slash = target.indexOf('/');
     address = slash < 0 ? target : target.substring(0, slash);
     service = slash < 0 ? "" : target.substring(slash + 1);
-    tls = probe.useTls();
+    tls = probe.grpcUseTls();
   }
 
   @Override

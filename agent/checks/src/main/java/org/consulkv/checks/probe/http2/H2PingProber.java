@@ -21,9 +21,9 @@ public final class H2PingProber implements Prober {
   private final Http2Connector connector;
   private final String target;
 
-  public H2PingProber(ProbeNetwork network, Probe.H2Ping probe) {
-    connector = new Http2Connector(network, probe.useTls(), probe.tls(), false);
-    target = probe.target();
+  public H2PingProber(ProbeNetwork network, Probe probe) {
+    connector = new Http2Connector(network, probe.h2pingUseTls(), probe.tls(), false);
+    target = probe.h2ping();
   }
 
   @Override

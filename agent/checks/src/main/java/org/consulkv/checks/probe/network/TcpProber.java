@@ -16,9 +16,9 @@ import org.consulkv.checks.result.CheckResult;
 /// Opens a connection and, if configured, completes a TLS handshake. Sends no data.
 public final class TcpProber implements Prober {
   private final ProbeNetwork network;
-  private final Probe.Tcp probe;
+  private final Probe probe;
 
-  public TcpProber(ProbeNetwork network, Probe.Tcp probe) {
+  public TcpProber(ProbeNetwork network, Probe probe) {
     this.network = network;
     this.probe = probe;
   }
@@ -27,7 +27,7 @@ public final class TcpProber implements Prober {
   public Running start(Consumer<CheckResult> done) {
     HostPort target;
     try {
-      target = HostPort.parse(probe.target());
+      target = HostPort.parse(probe.tcp());
     } catch (IllegalArgumentException e) {
       done.accept(CheckResult.critical("dial tcp: " + e.getMessage()));
       return Running.NONE;
@@ -40,7 +40,7 @@ public final class TcpProber implements Prober {
         new ChannelInitializer<Channel>() {
           @Override
           protected void initChannel(Channel channel) {
-            if (probe.useTls()) {
+            if (probe.tcpUseTls()) {
               channel
                   .pipeline()
                   .addLast(network.tls().handler(channel.alloc(), probe.tls(), target, false));
@@ -53,7 +53,7 @@ public final class TcpProber implements Prober {
 
   @Override
   public CheckResult timedOut(Duration timeout) {
-    return CheckResult.critical("dial tcp " + probe.target() + ": i/o timeout");
+    return CheckResult.critical("dial tcp " + probe.tcp() + ": i/o timeout");
   }
 
   private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
@@ -65,7 +65,7 @@ public final class TcpProber implements Prober {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      if (!probe.useTls()) {
+      if (!probe.tcpUseTls()) {
         succeed(context);
       }
     }
@@ -89,7 +89,7 @@ public final class TcpProber implements Prober {
 
     private void succeed(ChannelHandlerContext context) {
       var _ = context.close();
-      firstResult.accept(CheckResult.passing("TCP connect " + probe.target() + ": Success"));
+      firstResult.accept(CheckResult.passing("TCP connect " + probe.tcp() + ": Success"));
     }
   }
 }

@@ -35,10 +35,18 @@ class DockerProberTest {
   }
 
   private CheckResult run(String container, String... args) {
-    return run(new Probe.Docker(container, List.of(args)));
+    return run(probe(container, args));
   }
 
-  private CheckResult run(Probe.Docker probe) {
+  private static Probe probe(String container, String... args) {
+    return new CheckDefinitionBuilder()
+        .dockerContainerId(container)
+        .args(List.of(args))
+        .build()
+        .probe();
+  }
+
+  private CheckResult run(Probe probe) {
     return SingleProbe.result(
         new DockerProber(
             network, new DockerHost("unix://" + folder.resolve("docker")), probe, 4096));
@@ -49,7 +57,7 @@ class DockerProberTest {
   }
 
   private CheckResult runAt(String host) {
-    var probe = new Probe.Docker("web", List.of("true"));
+    var probe = probe("web", "true");
     return SingleProbe.result(new DockerProber(network, new DockerHost(host), probe, 4096));
   }
 
@@ -98,7 +106,7 @@ class DockerProberTest {
             .args(List.of("sh", "-c", "exit 2"))
             .build();
     try (FakeDocker docker = docker(2)) {
-      run((Probe.Docker) check.probe());
+      run(check.probe());
       assertThat(docker.requests().getFirst()).contains("\"Cmd\":[\"sh\",\"-c\",\"exit 2\"]");
     }
   }

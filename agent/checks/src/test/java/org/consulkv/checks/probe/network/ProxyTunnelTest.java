@@ -16,7 +16,6 @@ import javax.net.ssl.SSLContext;
 import org.consulkv.base.pem.PemStores;
 import org.consulkv.checks.CheckDefinitionBuilder;
 import org.consulkv.checks.SingleProbe;
-import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.probe.http.HttpProber;
 import org.consulkv.checks.probe.http2.GrpcProber;
 import org.consulkv.checks.result.CheckResult;
@@ -73,8 +72,7 @@ class ProxyTunnelTest {
 
   private static CheckResult get(ProbeNetwork network, String url) {
     var check = new CheckDefinitionBuilder().http(url).interval(Duration.ofSeconds(10)).build();
-    return SingleProbe.result(
-        new HttpProber(network, (Probe.Http) check.probe(), new SystemClock(), 4096));
+    return SingleProbe.result(new HttpProber(network, check.probe(), new SystemClock(), 4096));
   }
 
   @Test
@@ -133,7 +131,8 @@ class ProxyTunnelTest {
   @Test
   void reportsTheRefusalOfTheProxy() {
     assertThat(get("https://web.invalid:1").output()).contains("403 Forbidden");
-    var grpc = new GrpcProber(network, new Probe.Grpc("web.invalid:1", false, Probe.Tls.DEFAULT));
+    var grpc =
+        new GrpcProber(network, new CheckDefinitionBuilder().grpc("web.invalid:1").build().probe());
     assertThat(SingleProbe.result(grpc).output()).contains("403 Forbidden");
   }
 }
