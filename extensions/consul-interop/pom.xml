@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
-      <artifactId>consul-kv-runtime</artifactId>
+      <artifactId>consul-kv-http</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -3,6 +3,7 @@ package org.consulkv.app;
 import java.util.List;
 import org.consulkv.autojoin.AutoJoinExtension;
 import org.consulkv.cli.CommandExtension;
+import org.consulkv.interop.InteropExtension;
 import org.consulkv.runtime.Extension;
 
 /// The extensions of the distribution, which always contains all of them.
@@ -11,7 +12,7 @@ final class Extensions {
 
   /// Creates those of one agent. An extension comes after the ones that it uses.
   static List<Extension> ofAgent() {
-    return List.of(new AutoJoinExtension());
+    return List.of(new AutoJoinExtension(), new InteropExtension());
   }
 
   static List<CommandExtension> ofCommandLine() {

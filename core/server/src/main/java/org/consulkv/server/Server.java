@@ -54,6 +54,7 @@ import org.consulkv.server.engine.log.Timeline;
 import org.consulkv.server.engine.operation.Capabilities;
 import org.consulkv.server.engine.operation.Engine;
 import org.consulkv.server.engine.operation.ProbePermissions;
+import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.view.Provenance;
@@ -203,8 +204,7 @@ public final class Server implements AutoCloseable {
     var aclMaintenance =
         new AclMaintenance(writes, store::snapshot, clock, timers, randomSource, config.acl());
     var snapshots =
-        new SnapshotOperations(
-            log, store, writes, clock, randomSource, context.observer(), context.pool());
+        new SnapshotOperations(log, store, writes, clock, randomSource, context.observer());
     reaper =
         new TombstoneReaper(
             clock,
@@ -304,6 +304,7 @@ public final class Server implements AutoCloseable {
         .provide(BootstrapReservation.class, new BootstrapReservation())
         .provide(AuthMethods.class, new AuthMethods(clock, randomSource))
         .provide(SnapshotOperations.class, snapshots)
+        .provide(ClusterMembers.class, context.pool())
         .provide(RaftOperations.class, raft)
         .provide(Autopilot.class, autopilot)
         .provide(AutopilotConfigStore.class, autopilotConfig)

@@ -27,6 +27,7 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
+import org.consulkv.interop.InteropExtension;
 import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -82,7 +83,7 @@ public final class EmbeddedAgent implements AutoCloseable {
                   random,
                   builder.reachable,
                   CompletableFuture.completedStage(null)),
-              List.of(new AutoJoinExtension()),
+              List.of(new AutoJoinExtension(), new InteropExtension()),
               AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
       HttpServer http = HttpServer.start(agent);

@@ -187,7 +187,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try {
       Server leader = settle();
-      run(leader, new SnapshotOperations.Save(false)).archive().writeTo(archive);
+      run(leader, SnapshotOperations.Save.NATIVE).archive().writeTo(archive);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the state", e);
     }

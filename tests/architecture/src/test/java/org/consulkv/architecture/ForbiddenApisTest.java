@@ -55,6 +55,8 @@ class ForbiddenApisTest {
   @Test
   void theServerUsesClockAndRandomnessThroughPorts() throws Exception {
     assertThat(violations(List.of(Repository.module("server")), CLOCK_AND_CHANCE)).isEmpty();
+    assertThat(violations(List.of(Repository.module("consul-interop")), CLOCK_AND_CHANCE))
+        .noneMatch(line -> line.contains("org.consulkv.interop.snapshot."));
   }
 
   @Test

@@ -28,7 +28,8 @@ class OperationsTest {
   private static final String ROOT = "org.consulkv.";
 
   /// The modules that implement the state and its operations, and the benchmarks that measure them.
-  private static final Pattern INSIDE = Pattern.compile("(state|server|benchmarks)\\..*");
+  private static final Pattern INSIDE =
+      Pattern.compile("(state|server|interop\\.snapshot|benchmarks)\\..*");
 
   private static final Pattern RULES =
       Pattern.compile("server\\.engine\\.permission\\.(Authorizer|ResolvedToken)");
@@ -58,6 +59,7 @@ class OperationsTest {
           entry(
               "routing.acl.AclReplication",
               "connects a secondary datacenter's server to the primary"),
+          entry("interop.InteropExtension", "gives a server the snapshot format of Consul"),
           entry("routing.router.OperationHandler", "checks the fences of writes"),
           entry("telemetry.server.StateGauges", "counts the rows of the state for metrics"),
           entry(
@@ -121,8 +123,7 @@ class OperationsTest {
       Map.of(
           "server.cluster.operator.SnapshotOperations$Restore",
               "reads the body of its request as a stream",
-          "server.cluster.operator.SnapshotOperations$Follow",
-              "reads the body of its request as a stream",
+          "interop.snapshot.FollowSnapshot", "reads the body of its request as a stream",
           "server.keyvalue.kv.KvSync", "reads the body of its request as a stream",
           "server.discovery.catalog.CatalogLookup", "runs the lookup of a DNS query",
           "server.engine.operation.RequirePermission",
@@ -226,7 +227,9 @@ class OperationsTest {
   /// `http.forward` needs the position of the server in its log.
   @Test
   void capabilitiesDoNotKnowTheServer() {
-    Pattern capability = Pattern.compile("(?!http\\.forward)(server|http)\\.[a-z]+\\..*");
+    Pattern capability =
+        Pattern.compile(
+            "(?!http\\.forward)((server|http)\\.[a-z]+|interop\\.(snapshot|routes))\\..*");
     Pattern server = Pattern.compile("server\\.Server");
 
     assertThat(

@@ -17,7 +17,6 @@ import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.server.Server;
-import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaMaintenance;
@@ -74,10 +73,7 @@ public final class ServiceIdentities implements AutoCloseable {
               clock,
               random);
       server.get().provide(ServiceAuthority.class, authority);
-      server
-          .get()
-          .capability(SnapshotOperations.class)
-          .convertAuthorityWith(connect.caEncryption());
+
       maintenance = new CaMaintenance(authority, primary, creation(config), timers, mayBlock);
       if (connect.enabled()) {
         maintenance.start();

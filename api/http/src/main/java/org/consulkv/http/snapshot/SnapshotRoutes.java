@@ -1,13 +1,8 @@
 package org.consulkv.http.snapshot;
 
-import static org.consulkv.server.format.json.JsonTypes.INT64;
-
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.Response.HeaderName;
 import org.consulkv.http.read.ReadHandler;
@@ -18,25 +13,17 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.server.cluster.migration.ConsulExport;
-import org.consulkv.server.cluster.migration.ConversionReport;
 import org.consulkv.server.cluster.operator.ScheduleStatus;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
 import org.consulkv.server.engine.log.Consistency;
-import org.consulkv.server.format.json.JsonMapping;
 
 /// `/v1/snapshot`: saves and restores the state as an archive, which is streamed in both
 /// directions. The guards deny a request before its body is received.
 ///
 /// @param spool directory for archives that are being received
 public record SnapshotRoutes(ReadHandler reading, Path spool) {
-  private static final Pattern CONSUL_FORMAT =
-      Pattern.compile("consul(?:-1\\.([0-9]{1,2}))?(-detached)?");
+
   private static final HeaderName OMITTED = HeaderName.of("X-Consul-Snapshot-Omitted");
-  private static final JsonMapping<ConversionReport> REPORT =
-      JsonMapping.of(ConversionReport.class)
-          .computed("Included", INT64.map(), ConversionReport::included)
-          .computed("Omitted", INT64.map(), ConversionReport::omitted);
 
   public void addTo(Routes routes) {
     routes
@@ -50,17 +37,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .takes(Parameter.FORCE)
         .documentsBody(ApiType.BYTES)
         .with(Route.Trait.STREAMS_BODY);
-    // Not a parameter of /v1/snapshot: Consul would ignore it and restore the snapshot.
-    routes
-        .at("/v1/snapshot/follow")
-        .on("PUT", Guard.ACL_WRITE, this::follow)
-        .describe(
-            "followSnapshot",
-            "Update the state from a snapshot of the cluster that it replaces",
-            ApiType.OBJECT)
-        .takes(Parameter.OVERWRITE)
-        .documentsBody(ApiType.BYTES)
-        .with(Route.Trait.STREAMS_BODY);
+
     routes
         .at("/v1/internal/ui/snapshot-schedule")
         .on("GET", Guard.LEFT_TO_OPERATION, SnapshotRoutes::schedule)
@@ -78,24 +55,8 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     Consistency consistency =
         request.query().has(Parameter.STALE) ? Consistency.STALE : Consistency.DEFAULT;
     ReadOptions options = new ReadOptions(consistency, 0, Duration.ZERO);
-    var save =
-        new SnapshotOperations.Save(target(request.query().first(Parameter.FORMAT_SNAPSHOT)));
+    var save = new SnapshotOperations.Save(request.query().first(Parameter.FORMAT_SNAPSHOT));
     reading.run(request, options, save, (export, answered) -> send(request, answered, export));
-  }
-
-  private static Optional<ConsulExport.Target> target(String format) {
-    if (format.isEmpty() || format.equals("native")) {
-      return Optional.empty();
-    }
-    Matcher parts = CONSUL_FORMAT.matcher(format);
-    if (!parts.matches()) {
-      throw ApiRequest.badRequest("format must be native or consul");
-    }
-    int minor =
-        parts.group(1) == null
-            ? ConsulExport.Target.DEFAULT.minor()
-            : Integer.parseInt(parts.group(1));
-    return Optional.of(new ConsulExport.Target(minor, parts.group(2) != null));
   }
 
   private void send(ApiRequest request, ReadOptions options, SnapshotOperations.Export export) {
@@ -109,7 +70,8 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     request.send(reply.longBody(export.archive()::writeTo).uncompressed());
   }
 
-  private static boolean flag(ApiRequest request, Parameter name) {
+  /// Reads a parameter that is absent, empty, `true` or `false`.
+  public static boolean flag(ApiRequest request, Parameter name) {
     return switch (request.query().value(name).orElse("false")) {
       case "", "true" -> true;
       case "false" -> false;
@@ -122,11 +84,5 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
     request.run(
         new SnapshotOperations.Restore(request.exchange().bodyStream(), spool, force),
         _ -> request.ok());
-  }
-
-  private void follow(ApiRequest request) {
-    boolean overwrite = flag(request, Parameter.OVERWRITE);
-    request.respond(
-        new SnapshotOperations.Follow(request.exchange().bodyStream(), spool, overwrite), REPORT);
   }
 }

@@ -10,36 +10,27 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.FoldedName;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.turns.Turns;
 import org.consulkv.limits.turns.WorkerThreads;
-import org.consulkv.pki.KeyEncryption;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.ReplicatedLog;
 import org.consulkv.ports.StateMachine.SnapshotImage;
-import org.consulkv.server.cluster.migration.ConsulExport;
-import org.consulkv.server.cluster.migration.ConsulImport;
-import org.consulkv.server.cluster.migration.ConversionReport;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Context;
-import org.consulkv.server.engine.peer.ClusterMember;
-import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.settings.ServerObserver;
@@ -84,12 +75,12 @@ public final class SnapshotOperations {
   private final Store store;
   private final CommandProposer writes;
   private final ServerObserver observer;
-  private final ClusterMembers pool;
+
   private final Clock clock;
   private final RandomSource randomSource;
   private final AtomicBoolean restoring = new AtomicBoolean();
   private volatile Supplier<ScheduleStatus> schedule = () -> ScheduleStatus.OFF;
-  private volatile KeyEncryption encryption = KeyEncryption.NONE;
+  private volatile @Nullable ForeignFormat foreign;
   private volatile @Nullable Instant lastSaved;
 
   public SnapshotOperations(
@@ -98,9 +89,7 @@ public final class SnapshotOperations {
       CommandProposer writes,
       Clock clock,
       RandomSource randomSource,
-      ServerObserver observer,
-      ClusterMembers pool) {
-    this.pool = pool;
+      ServerObserver observer) {
     this.log = log;
     this.store = store;
     this.writes = writes;
@@ -120,9 +109,9 @@ public final class SnapshotOperations {
     schedule = status;
   }
 
-  /// Sets the keys that protect the certificate authority when it comes from Consul or goes there.
-  public void convertAuthorityWith(KeyEncryption keys) {
-    encryption = keys;
+  /// Without this call, only the native format can be saved and restored.
+  public void convertWith(ForeignFormat format) {
+    foreign = format;
   }
 
   public ScheduleStatus schedule() {
@@ -135,7 +124,7 @@ public final class SnapshotOperations {
   }
 
   /// An archive has all secrets, and replaces all tokens.
-  interface OnArchive<R extends @Nullable Object> extends Action<R> {
+  public interface OnArchive<R extends @Nullable Object> extends Action<R> {
     @Override
     default Permission permission(Context context) {
       return Permission.ACL_WRITE;
@@ -146,7 +135,7 @@ public final class SnapshotOperations {
       return CompletableFuture.supplyAsync(
           () -> {
             try {
-              return runBlocking(context.capability(SnapshotOperations.class), context.caller());
+              return runBlocking(context.capability(SnapshotOperations.class), context);
             } catch (IOException e) {
               throw new UncheckedIOException("failed to close an archive", e);
             }
@@ -154,7 +143,7 @@ public final class SnapshotOperations {
           THREADS);
     }
 
-    R runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException;
+    R runBlocking(SnapshotOperations snapshots, Context context) throws IOException;
   }
 
   /// An archive, and the number of objects of each kind that its format cannot hold.
@@ -162,15 +151,13 @@ public final class SnapshotOperations {
 
   /// As [SnapshotOperations#save].
   ///
-  /// @param consul the servers of HashiCorp Consul whose format to use; empty for our own
-  public record Save(Optional<ConsulExport.Target> consul) implements OnArchive<Export> {
+  /// @param format a name that the [ForeignFormat] knows; empty or `native` for our own
+  public record Save(String format) implements OnArchive<Export> {
+    public static final Save NATIVE = new Save("");
+
     @Override
     public boolean isQuery() {
       return true;
-    }
-
-    public Save(boolean forConsul) {
-      this(forConsul ? Optional.of(ConsulExport.Target.DEFAULT) : Optional.empty());
     }
 
     @Override
@@ -184,24 +171,26 @@ public final class SnapshotOperations {
     }
 
     @Override
-    public Export runBlocking(SnapshotOperations snapshots, Caller caller) {
-      caller.current().require(Permission.ACL_WRITE); // it may have waited for its turn
+    public Export runBlocking(SnapshotOperations snapshots, Context context) {
+      context.caller().current().require(Permission.ACL_WRITE); // it may have waited for its turn
       Export export = export(snapshots);
       snapshots.lastSaved = snapshots.clock.now();
       return export;
     }
 
     private Export export(SnapshotOperations snapshots) {
-      if (consul.isEmpty()) {
+      if (format.isEmpty() || format.equals("native")) {
         return new Export(snapshots.save(), Map.of());
       }
+      ForeignFormat foreign = snapshots.foreign;
+      if (foreign == null) {
+        throw new ApiException(
+            ErrorKind.BAD_REQUEST,
+            "format must be native: this server has no extension for others");
+      }
       Snapshot state = snapshots.store.exactSnapshot().get();
-      consul.get().requireSupport(state);
-      return new Export(
-          snapshots.archive(
-              state.index(),
-              out -> ConsulExport.write(state, snapshots.encryption, consul.get(), out)),
-          consul.get().omissions(state, snapshots.encryption).omitted());
+      ForeignFormat.Converted converted = foreign.export(format, state);
+      return new Export(snapshots.archive(state.index(), converted.image()), converted.omitted());
     }
   }
 
@@ -211,29 +200,13 @@ public final class SnapshotOperations {
   ///
   /// @param archive is closed at the end
   /// @param spool directory for temporary files
-  /// @param force whether to accept [ConversionReport#lostProtections]
+  /// @param force as for [ForeignFormat#convert]
   public record Restore(InputStream archive, Path spool, boolean force) implements OnArchive<Void> {
     @Override
-    public Void runBlocking(SnapshotOperations snapshots, Caller caller) throws IOException {
+    public Void runBlocking(SnapshotOperations snapshots, Context context) throws IOException {
       try (archive) {
-        snapshots.restore(caller, archive, spool, force);
+        snapshots.restore(context.caller(), archive, spool, force);
         return null;
-      }
-    }
-  }
-
-  /// Like [Restore], for a snapshot of a Consul cluster that continues to run; see
-  /// [ConsulImport.Target]. Also fails if clients have changed something here since the previous
-  /// copy.
-  ///
-  /// @param overwrite whether to discard such changes instead
-  public record Follow(InputStream archive, Path spool, boolean overwrite)
-      implements OnArchive<ConversionReport> {
-    @Override
-    public ConversionReport runBlocking(SnapshotOperations snapshots, Caller caller)
-        throws IOException {
-      try (archive) {
-        return snapshots.follow(caller, archive, spool, overwrite);
       }
     }
   }
@@ -248,52 +221,18 @@ public final class SnapshotOperations {
   }
 
   void restore(Caller caller, InputStream archive, Path spool, boolean force) {
-    replaceState(
-            caller,
-            archive,
-            spool,
-            received ->
-                received.convertFromConsul(
-                    ConsulImport.Target.replacing(store.snapshot(), encryption), force),
-            _ -> null)
-        .ifPresent(report ->
-            report
-                .omitted()
-                .forEach((what, count) ->
-                    LOG.atWarn()
-                        .addKeyValue("count", count)
-                        .addKeyValue("omitted", what)
-                        .log("part of the snapshot of Consul was not restored")));
+    ForeignFormat format = foreign;
+    Function<UploadedSnapshot, Runnable> convert =
+        received -> format == null ? () -> {} : format.convert(received, store.snapshot(), force);
+    replaceState(caller, archive, spool, convert, _ -> null).run();
   }
 
-  private ConversionReport follow(
-      Caller caller, InputStream archive, Path spool, boolean overwrite) {
-    Snapshot present = store.snapshot();
-    Set<String> members =
-        pool.members().stream()
-            .filter(ClusterMember::isAlive)
-            .map(member -> FoldedName.fold(member.name()))
-            .collect(Collectors.toSet());
-    return replaceState(
-        caller,
-        archive,
-        spool,
-        received ->
-            received
-                .convertFromConsul(
-                    new ConsulImport.Target(present, true, members, encryption), false)
-                .orElseThrow(() ->
-                    new ApiException(
-                        ErrorKind.BAD_REQUEST,
-                        "the snapshot does not have the format of HashiCorp Consul")),
-        report -> {
-          CopyGuard.contents(CopyGuard.lostChanges(present, report.keptTables()))
-              .forEach(report::overwrite);
-          return new RestoreCommand.Copy(overwrite, report.keptTables(), present.index());
-        });
-  }
-
-  private <R> R replaceState(
+  /// Does the work of [Restore], also for operations with a conversion of their own.
+  ///
+  /// @param convert gives the upload the native format
+  /// @param conditions returns those under which the upload replaces the state; null for none
+  /// @return the result of `convert`
+  public <R> R replaceState(
       Caller caller,
       InputStream archive,
       Path spool,
@@ -316,6 +255,7 @@ public final class SnapshotOperations {
         upload(received, upload, conditions.apply(converted));
         ended.run();
         return converted;
+
       } catch (ApiException refused) {
         // Starting another upload removes the parts, whose memory may be the reason for the
         // failure.

@@ -21,8 +21,6 @@ import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.tar.Tar;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.server.cluster.migration.ConsulImport;
-import org.consulkv.server.cluster.migration.ConversionReport;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// is stored in a temporary file, because it may be larger than the memory.
 ///
 /// Threading: confined to the thread that restores it.
-final class UploadedSnapshot implements AutoCloseable {
+public final class UploadedSnapshot implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UploadedSnapshot.class);
   private static final int SMALL_FILE_BYTES = 1 << 20;
   private static final int MAX_FILES = 64;
@@ -84,40 +82,27 @@ final class UploadedSnapshot implements AutoCloseable {
     }
   }
 
-  /// Converts the state if it has the format of HashiCorp Consul.
-  ///
-  /// @param force whether to accept [ConversionReport#lostProtections]
-  /// @return empty if it has another format
-  /// @throws ApiException if the state is invalid, or protections would be lost
-  Optional<ConversionReport> convertFromConsul(ConsulImport.Target target, boolean force) {
+  /// Reads a state in one format and writes it in another.
+  public interface Conversion<R> {
+    R convert(InputStream state, OutputStream converted) throws IOException;
+  }
+
+  /// Replaces the state by the output of the conversion, unless that fails.
+  public <R> R replace(Conversion<R> conversion) throws IOException {
     Path converted = state.resolveSibling(state.getFileName() + ".converted");
     try (InputStream in = open()) {
-      in.mark(1);
-      if (!ConsulImport.recognizes(in.read())) {
-        return Optional.empty();
-      }
-      in.reset();
-      ConversionReport report;
+      R result;
       try (OutputStream out = DurableFiles.createSecret(converted)) {
-        report = ConsulImport.convert(in, target, out);
-      }
-      if (!force && !report.lostProtections().isEmpty()) {
-        throw new ApiException(
-            ErrorKind.BAD_REQUEST,
-            "the snapshot has unsupported settings or names that may restrict access; change them"
-                + " in Consul, or restore it with force: "
-                + String.join(" | ", report.lostProtections()));
+        result = conversion.convert(in, out);
       }
       Files.move(converted, state, StandardCopyOption.REPLACE_EXISTING);
-      return Optional.of(report);
-    } catch (IOException e) {
-      throw refused("failed to convert the snapshot of Consul: " + e.getMessage(), e);
+      return result;
     } finally {
       delete(converted);
     }
   }
 
-  InputStream open() throws IOException {
+  public InputStream open() throws IOException {
     return new BufferedInputStream(Files.newInputStream(state), BUFFER_BYTES);
   }
 

@@ -60,7 +60,7 @@ public class SnapshotFuzzTest extends FuzzTarget {
         });
   }
 
-  static Store restore(byte[] file) throws IOException {
+  private static Store restore(byte[] file) throws IOException {
     var store = new Store(16, 1 << 20);
     store.restore(new ByteArrayInputStream(file));
     return store;
@@ -91,7 +91,7 @@ public class SnapshotFuzzTest extends FuzzTarget {
     return new ByteArrayInputStream(out.toByteArray());
   }
 
-  static byte[] recordedState(String archive) throws IOException {
+  private static byte[] recordedState(String archive) throws IOException {
     try (InputStream in = Files.newInputStream(Corpus.file(archive));
         UploadedSnapshot upload = UploadedSnapshot.receive(in, SPOOL);
         InputStream state = upload.open()) {

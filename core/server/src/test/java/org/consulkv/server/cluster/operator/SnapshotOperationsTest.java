@@ -229,7 +229,7 @@ class SnapshotOperationsTest {
             CallerId.ofAddress(address));
     return node.server
         .gateway()
-        .execute(Envelope.of(caller, Runnable::run), new SnapshotOperations.Save(false));
+        .execute(Envelope.of(caller, Runnable::run), SnapshotOperations.Save.NATIVE);
   }
 
   @Test

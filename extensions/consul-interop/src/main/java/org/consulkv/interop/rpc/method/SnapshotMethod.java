@@ -146,7 +146,7 @@ final class SnapshotMethod implements Snapshots {
             gateway
                 .run(
                     admitted,
-                    new SnapshotOperations.Save(false),
+                    SnapshotOperations.Save.NATIVE,
                     request.stale() ? QueryOptions.STALE : QueryOptions.DEFAULT)
                 .thenApply(export -> to -> save(export.archive(), admitted.envelope(), to));
       }

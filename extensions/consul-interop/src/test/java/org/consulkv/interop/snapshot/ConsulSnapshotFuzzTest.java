@@ -1,4 +1,4 @@
-package org.consulkv.server.cluster.operator;
+package org.consulkv.interop.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,9 +12,6 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.pki.KeyEncryption;
-import org.consulkv.server.cluster.migration.ConsulExport;
-import org.consulkv.server.cluster.migration.ConsulImport;
-import org.consulkv.server.cluster.migration.RecordPrinter;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.KvTable;
@@ -50,7 +47,9 @@ public class ConsulSnapshotFuzzTest extends FuzzTarget {
   private Snapshot imported(byte[] file) throws IOException {
     var image = new ByteArrayOutputStream();
     var _ = ConsulImport.convert(new ByteArrayInputStream(file), target, image);
-    return SnapshotFuzzTest.restore(image.toByteArray()).snapshot();
+    var store = new Store(16, 1 << 20);
+    store.restore(new ByteArrayInputStream(image.toByteArray()));
+    return store.snapshot();
   }
 
   private static byte[] exported(Snapshot state) throws IOException {
@@ -62,9 +61,7 @@ public class ConsulSnapshotFuzzTest extends FuzzTarget {
   /// Returns single records of a real snapshot, each after the header.
   @Override
   protected List<byte[]> seeds() throws IOException, MalformedException {
-    Bytes file =
-        Bytes.owning(
-            SnapshotFuzzTest.recordedState("tests/conformance/snapshots/consul-1.10.12.snap"));
+    Bytes file = Bytes.owning(ConsulFormatTest.recorded());
     var in = new MsgReader(file, 32);
     var _ = in.value();
     Bytes header = file.slice(0, file.length() - in.remaining());

@@ -1,4 +1,4 @@
-package org.consulkv.server.cluster.migration;
+package org.consulkv.interop.snapshot;
 
 /// The types of records in the `state.bin` of Consul; see `tests/conformance/snapshots/README.md`.
 enum RecordType {

@@ -1,4 +1,4 @@
-package org.consulkv.server.cluster.migration;
+package org.consulkv.interop.snapshot;
 
 import static org.consulkv.server.format.json.FieldOption.AFTER_CONSUL_1_10;
 import static org.consulkv.server.format.json.FieldOption.FILTER_ONLY;

@@ -1,4 +1,4 @@
-package org.consulkv.server.cluster.migration;
+package org.consulkv.interop.snapshot;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package org.consulkv.server.cluster.migration;
+package org.consulkv.interop.snapshot;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
