@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Runs one command per line of standard input in a single process, to record the start-up cache of
 /// the command line (`bin/train`). A line that starts with `?` is repeated until it succeeds;
-/// `@8600 name` sends a DNS question to an agent, and `>URL body` an HTTP `PUT`.
+/// `@8600 name` sends a DNS query to an agent, and `>URL body` an HTTP `PUT`.
 final class StartupCacheTraining {
   /// Time for three agents to start and elect a leader on a busy machine.
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

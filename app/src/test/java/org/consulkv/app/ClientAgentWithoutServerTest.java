@@ -71,7 +71,7 @@ class ClientAgentWithoutServerTest {
   }
 
   @Test
-  void answersDnsQuestionsFromItsCacheIfConfigured() throws Exception {
+  void answersDnsQueriesFromItsCacheIfConfigured() throws Exception {
     try (TestAgent server = new TestAgent("");
         TestAgent client = clientOf(server, "dns_config { use_cache = true }")) {
       register(server, 1);

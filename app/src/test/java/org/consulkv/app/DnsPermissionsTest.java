@@ -64,7 +64,7 @@ class DnsPermissionsTest {
     return agent.dns(name, type).toString();
   }
 
-  /// The response code and the options of the response to a question with EDNS.
+  /// The response code and the options of the response to a query with EDNS.
   private static String explanation(TestAgent agent, String secret, String name)
       throws IOException {
     agent.agent.tokens().set(AgentTokens.Kind.DNS, secret);

@@ -224,14 +224,14 @@ class SubscriptionLimitsTest {
 
   @Test
   void servesASecondTokenOfAnAgentWhoseFirstHasTakenAllItCan() throws Exception {
-    byte[] greedy = request("web", "greedy").toByteArray();
+    byte[] noisy = request("web", "noisy").toByteArray();
     List<Call> calls =
-        IntStream.range(0, MAX_STREAMS - 1).mapToObj(_ -> client.subscribe(greedy)).toList();
+        IntStream.range(0, MAX_STREAMS - 1).mapToObj(_ -> client.subscribe(noisy)).toList();
     for (Call call : calls) {
       assertThat(summary(call.event())).isEqualTo("end of snapshot");
     }
-    assertThat(summary(client.subscribe(greedy).event())).isEqualTo("end of snapshot");
-    assertThat(client.subscribe(greedy).status()).startsWith("RESOURCE_EXHAUSTED");
+    assertThat(summary(client.subscribe(noisy).event())).isEqualTo("end of snapshot");
+    assertThat(client.subscribe(noisy).status()).startsWith("RESOURCE_EXHAUSTED");
 
     Call other = client.subscribe(request("web", "other").toByteArray());
 

@@ -17,13 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Follows an operator who finds a greedy token in a cluster, limits it, and removes the limit.
+/// Follows an operator who finds a noisy client's token in a cluster, limits it, and removes the
+/// limit.
 @Timeout(180)
 @ProcessTier
 class TokenLoadTest {
   private static final String ROOT = "3f0e8a52-7c1d-4b6e-9a2f-0c5d1e7b9a11";
   private static final String ACCESSOR = "6a1253d2-1785-24fd-91c2-f8e78c745511";
-  private static final String GREEDY = "9b7e2f1f-6f0c-4a11-8e1c-2a0f7d9b4c56";
+  private static final String NOISY = "9b7e2f1f-6f0c-4a11-8e1c-2a0f7d9b4c56";
   private static final String ACL =
       """
       acl { enabled = true default_policy = "deny" tokens { initial_management = "%1$s" agent = "%1$s" } }
@@ -31,7 +32,7 @@ class TokenLoadTest {
       """
           .formatted(ROOT);
   private static final String SERVER = ACL + "server = true bootstrap_expect = 3";
-  private static final String READ = "/v1/kv/app/a?stale&token=" + GREEDY;
+  private static final String READ = "/v1/kv/app/a?stale&token=" + NOISY;
 
   @TempDir Path folder;
 
@@ -46,15 +47,13 @@ class TokenLoadTest {
       TestAgent client = cluster.start("c1", ACL);
       Await.until(() -> client.get("/v1/health/node/c1?token=" + ROOT).contains("passing"));
       createToken(client);
-      assertThat(client.put("/v1/kv/app/a?token=" + GREEDY, "1")).isEqualTo("200 true");
+      assertThat(client.put("/v1/kv/app/a?token=" + NOISY, "1")).isEqualTo("200 true");
       String session =
-          client.put("/v1/session/create?token=" + GREEDY, "{\"TTL\":\"10m\"}").split("\"", -1)[3];
-      assertThat(client.put("/v1/kv/app/b?check-ttl=10m&token=" + GREEDY, ""))
-          .isEqualTo("200 true");
+          client.put("/v1/session/create?token=" + NOISY, "{\"TTL\":\"10m\"}").split("\"", -1)[3];
+      assertThat(client.put("/v1/kv/app/b?check-ttl=10m&token=" + NOISY, "")).isEqualTo("200 true");
       assertThat(
               client.put(
-                  "/v1/agent/check/register?token=" + GREEDY,
-                  "{\"Name\":\"beat\",\"TTL\":\"10m\"}"))
+                  "/v1/agent/check/register?token=" + NOISY, "{\"Name\":\"beat\",\"TTL\":\"10m\"}"))
           .startsWith("200");
       Await.until(() -> client.get("/v1/health/node/c1?token=" + ROOT).contains("beat"));
       servers.forEach(server -> Await.until(() -> server.get(READ).startsWith("200")));
@@ -71,22 +70,22 @@ class TokenLoadTest {
       assertThat(top(client, ROOT))
           .containsPattern(ACCESSOR + ".* - +importer")
           .containsPattern("app/ +2 ");
-      assertThat(top(client, GREEDY)).contains(ACCESSOR).doesNotContain("importer");
+      assertThat(top(client, NOISY)).contains(ACCESSOR).doesNotContain("importer");
       assertThat(servers)
           .allMatch(it -> it.metric("callers_requests{caller=\"token:" + ACCESSOR) > 0);
 
       assertThat(limit(client, ROOT, "set", "-rate=1", ACCESSOR)).startsWith("Limited token");
       cluster.agents().forEach(TokenLoadTest::awaitRefusal);
       for (int i = 0; i < 5; i++) {
-        assertThat(client.put("/v1/session/renew/" + session + "?token=" + GREEDY, ""))
+        assertThat(client.put("/v1/session/renew/" + session + "?token=" + NOISY, ""))
             .startsWith("200");
-        assertThat(client.put("/v1/kv-heartbeat/app/b?token=" + GREEDY, "")).startsWith("200");
-        assertThat(client.put("/v1/agent/check/pass/beat?token=" + GREEDY, "")).startsWith("200");
-        assertThat(limit(client, GREEDY, "list")).contains(ACCESSOR + "  1/s");
+        assertThat(client.put("/v1/kv-heartbeat/app/b?token=" + NOISY, "")).startsWith("200");
+        assertThat(client.put("/v1/agent/check/pass/beat?token=" + NOISY, "")).startsWith("200");
+        assertThat(limit(client, NOISY, "list")).contains(ACCESSOR + "  1/s");
         assertThat(client.get("/v1/kv/app/a?token=" + ROOT)).startsWith("200");
       }
       Await.until(() -> client.get("/v1/health/state/passing?token=" + ROOT).contains("beat"));
-      assertThat(top(client, GREEDY)).containsPattern(ACCESSOR + ".* (?!0.0)[0-9.]+ +0 +1/s");
+      assertThat(top(client, NOISY)).containsPattern(ACCESSOR + ".* (?!0.0)[0-9.]+ +0 +1/s");
 
       TestAgent follower = cluster.follower();
       String name = follower.agent.config().node().name();
@@ -95,7 +94,7 @@ class TokenLoadTest {
       TestAgent restarted = cluster.start(name, SERVER);
       awaitRefusal(restarted);
 
-      assertThat(limit(client, GREEDY, "delete", ACCESSOR)).startsWith("Removed the limit");
+      assertThat(limit(client, NOISY, "delete", ACCESSOR)).startsWith("Removed the limit");
       Await.until(
           () -> IntStream.range(0, 20).allMatch(_ -> restarted.get(READ).startsWith("200")));
     }
@@ -117,7 +116,7 @@ class TokenLoadTest {
                 "-policy-name=app",
                 "-description=importer",
                 "-accessor=" + ACCESSOR,
-                "-secret=" + GREEDY))
+                "-secret=" + NOISY))
         .startsWith("AccessorID");
   }
 

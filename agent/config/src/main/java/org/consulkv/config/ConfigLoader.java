@@ -169,7 +169,7 @@ public final class ConfigLoader {
   }
 
   private void warnIfInactive(String path, Setting setting) {
-    if (asksInVain(setting)) {
+    if (hasNoEffect(setting)) {
       sourceWarnings.add(
           String.format(
               Locale.ROOT,
@@ -187,7 +187,7 @@ public final class ConfigLoader {
   }
 
   /// Whether a setting asks for something that the agent does not do.
-  private static boolean asksInVain(Setting setting) {
+  private static boolean hasNoEffect(Setting setting) {
     KeySpec spec = setting.spec();
     if (spec.state() != State.IGNORED && spec.state() != State.INACTIVE) {
       return false;

@@ -138,7 +138,7 @@ record ClusterNode(
             Optional.of(server),
             node.rpcMethods(),
             (name, peer, audit) -> claims.requireClientAgent(peer, name, audit));
-    server.tokens().connect(RemoteTokens.forSickServer(operations));
+    server.tokens().connect(RemoteTokens.forDegradedServer(operations));
     server.configureRemovalBrake(config.removalBrake());
     new AutoEncryptHandler(
             server, claims, reloadable.agentTls(), config.node(), dependencies.clock())

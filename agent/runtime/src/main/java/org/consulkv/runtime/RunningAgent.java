@@ -20,7 +20,7 @@ import org.consulkv.environment.process.FileDescriptorLimit;
 import org.consulkv.environment.process.InstrumentedTimers;
 import org.consulkv.environment.process.UncaughtFailures;
 import org.consulkv.limits.memory.MemoryPlan;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.AddressFinder;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;

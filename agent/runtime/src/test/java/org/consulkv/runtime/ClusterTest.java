@@ -85,7 +85,7 @@ class ClusterTest {
   private final Store store = new Store();
   private final TestAgent leader = new TestAgent("dc1", store, true);
   private final TestAgent follower = new TestAgent("dc1", store, false);
-  private final TestAgent abroad = new TestAgent("dc2", new Store(), true);
+  private final TestAgent otherDatacenter = new TestAgent("dc2", new Store(), true);
   private final FakeCluster network = new FakeCluster();
   private final Cluster client = declared(network, Optional.empty(), new RpcMethods());
   private final List<Observed> observed = new ArrayList<>();
@@ -176,7 +176,7 @@ class ClusterTest {
   ClusterTest() {
     follower.network.server("leader", "dc1", leader.methods);
     follower.network.leader = Optional.of("leader");
-    follower.network.server("abroad", "dc2", abroad.methods);
+    follower.network.server("abroad", "dc2", otherDatacenter.methods);
     network.server("follower", "dc1", follower.methods);
     client.observe((datacenter, token, provenance, isRevoked) ->
         observed.add(new Observed(datacenter, token, provenance, isRevoked)));
@@ -265,12 +265,12 @@ class ClusterTest {
     assertThat(client.execute(REGISTER, elsewhere).exceptionNow())
         .hasMessageContaining("cannot leave");
     assertThat(client.read(VIEW, elsewhere).exceptionNow()).hasMessageContaining("cannot leave");
-    assertThat(abroad.hasNode()).isFalse();
+    assertThat(otherDatacenter.hasNode()).isFalse();
 
     assertThat(follower.cluster.execute(REGISTER, elsewhere)).isCompleted();
     assertThat(client.read(INSTANCES, elsewhere)).isCompleted();
 
-    assertThat(abroad.hasNode()).isTrue();
+    assertThat(otherDatacenter.hasNode()).isTrue();
     assertThat(leader.hasNode()).isFalse();
     assertThat(observed).extracting(Observed::datacenter).containsExactly("dc2");
     assertThat(client.read(INSTANCES, CallOptions.of(ROOT).in("dc3")).exceptionNow())
@@ -434,7 +434,7 @@ class ClusterTest {
     assertThat(waiting).isNotDone();
 
     var _ =
-        abroad
+        otherDatacenter
             .server
             .store()
             .apply(List.of(CommandCodec.encode(new HistoryCommand.Purge(Key.of("a")))));
@@ -452,7 +452,7 @@ class ClusterTest {
             client.read(VIEW, blocking),
             client.read(INSTANCES, blocking.in("dc2")),
             leader.cluster.read(VIEW, blocking));
-    List<Server> servers = List.of(follower.server, abroad.server, leader.server);
+    List<Server> servers = List.of(follower.server, otherDatacenter.server, leader.server);
     assertThat(servers).map(Server::waitingQueries).containsOnly(1);
 
     calls.forEach(call -> call.cancel(false));

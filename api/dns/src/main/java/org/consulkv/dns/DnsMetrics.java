@@ -3,20 +3,20 @@ package org.consulkv.dns;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.consulkv.config.api.DnsConfig;
-import org.consulkv.dns.listener.QuestionRecorder;
+import org.consulkv.dns.listener.QueryRecorder;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.Metrics.Counter;
 import org.consulkv.telemetry.metrics.Metrics.Sample;
 import org.consulkv.telemetry.metrics.SampleMetric;
 
-/// Records answered questions under Consul's names.
+/// Records answered queries under Consul's names.
 ///
 /// Threading: thread-safe; several threads may check the staleness at the same time.
-final class DnsMetrics implements QuestionRecorder {
+final class DnsMetrics implements QueryRecorder {
   private static final Duration STALE_AFTER = Duration.ofSeconds(5);
 
-  /// Checking the staleness for each question would slow down followers.
+  /// Checking the staleness for each query would slow down followers.
   private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Sample forwardTime;

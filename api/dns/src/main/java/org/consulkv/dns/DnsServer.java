@@ -15,7 +15,7 @@ import org.consulkv.dns.answer.ViewAnswers;
 import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.dns.listener.AnswerSource;
 import org.consulkv.dns.listener.DnsListener;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.runtime.Agent;

@@ -19,7 +19,7 @@ import org.consulkv.server.engine.log.QueryOptions;
 
 /// Executes the prepared queries of this server.
 ///
-/// @param node the node of the agent that received the question, to which `near` can refer
+/// @param node the node of the agent that received the query, to which `near` can refer
 /// @param token the secret of that agent's token for DNS, for queries without one of their own
 record PreparedQueryExecutor(Gateway gateway, CallerId caller, String node, String token)
     implements QueryExecutor {

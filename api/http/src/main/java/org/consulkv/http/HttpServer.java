@@ -69,7 +69,7 @@ import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.MemoryPlan;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.RpcPeer;

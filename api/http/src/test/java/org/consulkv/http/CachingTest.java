@@ -170,9 +170,9 @@ class CachingTest {
   @Test
   void cachesResponsesOfOtherDatacentersOnServers() throws IOException {
     try (RawClient server = agents.toFollower()) {
-      String abroad = "/v1/catalog/services?cached&dc=dc2";
-      assertThat(server.get(abroad).answer().header("X-Cache")).isEqualTo("MISS");
-      assertThat(server.get(abroad).answer().header("X-Cache")).isEqualTo("HIT");
+      String otherDatacenter = "/v1/catalog/services?cached&dc=dc2";
+      assertThat(server.get(otherDatacenter).answer().header("X-Cache")).isEqualTo("MISS");
+      assertThat(server.get(otherDatacenter).answer().header("X-Cache")).isEqualTo("HIT");
     }
   }
 

@@ -34,7 +34,7 @@ class EventStreamTest {
     for (StreamClient stream : opened) {
       stream.close();
     }
-    Await.until(() -> API.parked() + SECURED.parked() + CLUSTER.abroad.parked() == 0);
+    Await.until(() -> API.parked() + SECURED.parked() + CLUSTER.otherDatacenter.parked() == 0);
   }
 
   @AfterAll
@@ -153,7 +153,7 @@ class EventStreamTest {
   @Test
   void relaysLongEventsFromAnotherDatacenterThroughAClientAgent() throws IOException {
     for (int i = 0; i < 3; i++) {
-      put(CLUSTER.abroad, "kv/far/" + i, LARGE);
+      put(CLUSTER.otherDatacenter, "kv/far/" + i, LARGE);
     }
     StreamClient changes = open(CLUSTER.toClientAgent(), "/v1/kv/far/?recurse&dc=dc2", NDJSON);
     String whole = "/v1/kv/far/?recurse&dc=dc2&limit=9";
@@ -164,7 +164,7 @@ class EventStreamTest {
     assertThat(changes.nextState()).containsExactly("far/0", "far/1", "far/2");
     assertThat(first.path("Result")).hasSize(3);
     resumed.next("heartbeat");
-    put(CLUSTER.abroad, "kv/far/3", "");
+    put(CLUSTER.otherDatacenter, "kv/far/3", "");
     assertThat(changes.next("put").path("Key").asText()).isEqualTo("far/3");
     assertThat(resumed.next("result").path("Result")).hasSize(4);
   }

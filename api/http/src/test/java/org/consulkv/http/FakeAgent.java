@@ -23,7 +23,7 @@ import org.consulkv.checks.probe.network.CheckTls;
 import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.security.AclConfig;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.Member;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
 import org.consulkv.membership.event.UserEvent;

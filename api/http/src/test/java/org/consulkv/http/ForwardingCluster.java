@@ -24,7 +24,7 @@ final class ForwardingCluster implements AutoCloseable {
   final TestNetwork network = new TestNetwork();
   private final SystemTimers timers = new SystemTimers();
   final RunningApi leader;
-  final RunningApi abroad = new RunningApi(network, "abroad", "dc2");
+  final RunningApi otherDatacenter = new RunningApi(network, "abroad", "dc2");
 
   /// The log of the follower.
   final DirectLog<Outcome> log = new DirectLog<>(new Store());
@@ -65,7 +65,7 @@ final class ForwardingCluster implements AutoCloseable {
     Router router = network.router("dc1", leadership, timers);
     FakeAgent agent =
         new FakeAgent(RunningApi.config(name, "dc1", settings), server, router, timers);
-    server.ifPresent(it -> it.tokens().connect(RemoteTokens.forSickServer(agent.cluster())));
+    server.ifPresent(it -> it.tokens().connect(RemoteTokens.forDegradedServer(agent.cluster())));
     try {
       return HttpServer.start(agent, List.of(new ListenAddress.Tcp("127.0.0.1", 0)), List.of());
     } catch (IOException e) {
@@ -94,7 +94,7 @@ final class ForwardingCluster implements AutoCloseable {
     client.close();
     following.close();
     leader.close();
-    abroad.close();
+    otherDatacenter.close();
     timers.close();
   }
 }

@@ -73,7 +73,7 @@ class KvSyncRoutesTest {
       assertThat(agents.leader.store.keys()).isEqualTo(1000);
       assertThat(client.put("/v1/kv-sync/p/?cas=0", BODY).answer().status()).isEqualTo(409);
       assertThat(client.put("/v1/kv-sync/p/?dc=dc2", body).answer().status()).isEqualTo(200);
-      assertThat(agents.abroad.store.keys()).isEqualTo(1000);
+      assertThat(agents.otherDatacenter.store.keys()).isEqualTo(1000);
       assertThat(client.put("/v1/kv-sync/q/", body).answer().text())
           .contains("does not start with the prefix");
     }

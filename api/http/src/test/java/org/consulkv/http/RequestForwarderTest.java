@@ -173,12 +173,12 @@ class RequestForwarderTest {
   @Test
   void forwardsToTheDatacenterInParametersOrBody() throws IOException {
     try (RawClient client = agents.toClientAgent();
-        RawClient abroad = agents.abroad.client()) {
+        RawClient otherDatacenter = agents.otherDatacenter.client()) {
       client.put("/v1/kv/a?dc=dc2", "far").answer();
-      assertThat(abroad.get("/v1/kv/a?raw").answer().text()).isEqualTo("far");
+      assertThat(otherDatacenter.get("/v1/kv/a?raw").answer().text()).isEqualTo("far");
       String body = "{\"Datacenter\":\"dc2\",\"Node\":\"n\",\"Address\":\"10.0.0.9\"}";
       assertThat(client.put("/v1/catalog/register", body).answer().status()).isEqualTo(200);
-      assertThat(abroad.get("/v1/catalog/node/n").answer().text()).contains("10.0.0.9");
+      assertThat(otherDatacenter.get("/v1/catalog/node/n").answer().text()).contains("10.0.0.9");
       assertThat(client.get("/v1/catalog/node/n").answer().text()).doesNotContain("10.0.0.9");
     }
   }
@@ -189,7 +189,8 @@ class RequestForwarderTest {
         """
         {"Node": "n", "Address": "10.0.0.9", "Service": {"Service": "p", "Kind": "mesh-gateway", "Port": 1}}\
         """;
-    assertThat(agents.abroad.send("", "PUT", "/v1/catalog/register", body).status()).isEqualTo(200);
+    assertThat(agents.otherDatacenter.send("", "PUT", "/v1/catalog/register", body).status())
+        .isEqualTo(200);
     try (RawClient client = agents.toClientAgent()) {
       assertThat(client.get("/v1/operator/usage").answer().text())
           .contains("dc1")

@@ -183,7 +183,7 @@ class ServiceStreamTest {
       assertThat(group(stream).events()).containsExactly("reset", "sync");
       for (String id : List.of("web1", "web2")) {
         write(
-            datacenter.equals("dc1") ? cluster.leader : cluster.abroad,
+            datacenter.equals("dc1") ? cluster.leader : cluster.otherDatacenter,
             "catalog/register",
             instance("a", id, "x", "passing"));
         assertThat(group(stream).events()).containsExactly("put a/" + id);

@@ -140,10 +140,10 @@ class StreamedResponseTest {
 
   @Test
   void isStreamedFromAnotherDatacenter() throws IOException {
-    try (RawClient abroad = agents.abroad.client();
+    try (RawClient otherDatacenter = agents.otherDatacenter.client();
         RawClient client = agents.toClientAgent()) {
       for (int i = 10; i < 10 + KEYS; i++) {
-        abroad.put("/v1/kv/long/" + i, VALUE).answer();
+        otherDatacenter.put("/v1/kv/long/" + i, VALUE).answer();
       }
       assertWhole(client.get("/v1/kv/long/?recurse&dc=dc2").answer().text());
     }

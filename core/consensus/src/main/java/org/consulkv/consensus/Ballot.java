@@ -83,6 +83,6 @@ final class Ballot {
   /// Whether the candidate has every committed entry that this voter may have lost. Any log in the
   /// ballot can prove that, because the candidate's log is at least as up to date as each of them.
   private boolean isFirm(LogCompleteness vote) {
-    return votes.values().stream().anyMatch(other -> other.completeTerm() >= vote.doubtTerm());
+    return votes.values().stream().anyMatch(other -> other.completeTerm() >= vote.lossTerm());
   }
 }

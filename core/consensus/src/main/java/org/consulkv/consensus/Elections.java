@@ -15,8 +15,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.consulkv.ports.rpc.RpcException;
 import org.jspecify.annotations.Nullable;
 
-/// Adds this project's rules to the elections of Ratis: votes are saved twice, a sick server does
-/// not stand, and [Ballot] decides which votes count.
+/// Adds this project's rules to the elections of Ratis: votes are saved twice, a degraded server
+/// does not stand, and [Ballot] decides which votes count.
 ///
 /// Threading: thread-safe. Ratis asks each voter on a thread of its own.
 final class Elections {

@@ -4,19 +4,19 @@ package org.consulkv.consensus;
 /// degraded (ADR 0610, ADR 0611). It outlives the Ratis server, which is restarted after failures.
 ///
 /// Raft assumes that a server keeps what it acknowledged. When [LogDirectory] finds that the end of
-/// the log is lost, it stores the server's current term as `doubtTerm`: entries of terms up to that
+/// the log is lost, it stores the server's current term as `lossTerm`: entries of terms up to that
 /// one may be missing. The server is then in one of three states:
 ///
-/// - Intact: `doubtTerm` is 0, and Raft's rules apply unchanged.
-/// - Possibly incomplete: its last entry has a term of at most `doubtTerm`. It rejects entries,
+/// - Intact: `lossTerm` is 0, and Raft's rules apply unchanged.
+/// - Possibly incomplete: its last entry has a term of at most `lossTerm`. It rejects entries,
 ///   heartbeats and snapshots from the leaders of those terms, [Ballot] counts its vote only under
 ///   conditions, and [HealthMonitor] reports that it needs a new term.
-/// - Recovered: it holds an entry of a later term. `doubtTerm` keeps its value but has no effect,
-///   so no write is needed for this transition. A further loss raises `doubtTerm` again.
+/// - Recovered: it holds an entry of a later term. `lossTerm` keeps its value but has no effect, so
+///   no write is needed for this transition. A further loss raises `lossTerm` again.
 ///
 /// Two invariants make this safe:
 ///
-/// - The server acknowledges nothing more to a leader of a term up to `doubtTerm`. That leader may
+/// - The server acknowledges nothing more to a leader of a term up to `lossTerm`. That leader may
 ///   still count its earlier acknowledgements of entries that are gone. A leader of a later term
 ///   has never received one.
 /// - [#completeness] never overstates. The leader of a term has all entries that were committed in
@@ -30,14 +30,14 @@ package org.consulkv.consensus;
 /// Threading: thread-safe.
 final class Eligibility {
 
-  private volatile long doubtTerm;
+  private volatile long lossTerm;
   private volatile long ledTerm;
 
   private volatile boolean abstains;
 
   /// Sets the terms that were read from the files, before Ratis starts.
-  void restore(long storedDoubtTerm, long storedLedTerm) {
-    doubtTerm = storedDoubtTerm;
+  void restore(long storedLossTerm, long storedLedTerm) {
+    lossTerm = storedLossTerm;
     ledTerm = storedLedTerm;
   }
 
@@ -57,22 +57,21 @@ final class Eligibility {
   ///
   /// @param lastTerm of the last entry
   LogCompleteness completeness(long lastTerm) {
-    return new LogCompleteness(
-        doubtTerm, Math.max(lastTerm - 1, ledTerm > doubtTerm ? ledTerm : 0));
+    return new LogCompleteness(lossTerm, Math.max(lastTerm - 1, ledTerm > lossTerm ? ledTerm : 0));
   }
 
   /// Returns the highest term in which this server may have lost acknowledged entries, or 0 once it
   /// holds an entry of a later term.
   ///
   /// @param lastTerm of the last entry
-  long openDoubt(long lastTerm) {
-    return lastTerm > doubtTerm ? 0 : doubtTerm;
+  long unrecoveredLossTerm(long lastTerm) {
+    return lastTerm > lossTerm ? 0 : lossTerm;
   }
 
   /// Whether to accept requests from the leader of this term. A leader from before the loss may
   /// still count acknowledgements of entries that this server no longer has.
   boolean follows(long leaderTerm) {
-    return leaderTerm > doubtTerm;
+    return leaderTerm > lossTerm;
   }
 
   /// Whether this server is degraded and does not stand for election. It still votes.

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Measures this server, exchanges reports with the others, and carries out the decisions of
-/// [SicknessDetector] and [StepDownPolicy].
+/// [DegradationDetector] and [StepDownPolicy].
 ///
 /// Threading: thread-safe. Fields that are not volatile are confined to the thread of the timers,
 /// which neither uses the disk nor logs.
@@ -53,7 +53,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
   private final StartupTracker startup;
   private final Executor notifier;
   private final PeriodicTask task;
-  private final SicknessDetector detector = new SicknessDetector();
+  private final DegradationDetector detector = new DegradationDetector();
   private final StepDownPolicy succession = new StepDownPolicy();
   private final CollectionMeter collections = new CollectionMeter();
   private final StallTimer logStall = new StallTimer();
@@ -173,11 +173,11 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     long logMillis = logStall.sample(flushed < status.lastLogIndex(), flushed, step);
     long applyMillis =
         applyStall.sample(node != null && status.pendingApply() > 0, status.appliedIndex(), step);
-    SicknessDetector.Reading reading = read(step, logMillis, applyMillis);
-    ServerCondition sickness = detector.step(reading, electorate);
+    DegradationDetector.Reading reading = read(step, logMillis, applyMillis);
+    ServerCondition degradation = detector.step(reading, electorate);
     long leaderlessMillis = leaderless.sample(!status.leads() && peers.leader().isEmpty(), 0, step);
-    long doubt = node == null ? 0 : eligibility.openDoubt(status.lastLogTerm());
-    ServerCondition condition = combine(sickness, doubt);
+    long lossTerm = node == null ? 0 : eligibility.unrecoveredLossTerm(status.lastLogTerm());
+    ServerCondition condition = combine(degradation, lossTerm);
     publish(
         new HealthReport(
             leaderlessMillis < AWAIT_MILLIS ? condition : withAwaited(condition, electorate),
@@ -185,16 +185,16 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
             status.term(),
             ready,
             electorate.voters(),
-            node != null && logMillis < SicknessDetector.HUNG_MILLIS,
+            node != null && logMillis < DegradationDetector.HUNG_MILLIS,
             Math.max(
-                doubt,
+                lossTerm,
                 Math.max(supervisor.repair().staleTerm(), supervisor.scrubber().staleTerm())),
             supervisor.repair().ticketHash()));
 
     replaceable = electorate.hasMajority(Electorate::isFit);
     boolean lastResort =
-        sickness.state() == ServerCondition.State.SLOW && leaderlessMillis >= LAST_RESORT_MILLIS;
-    eligibility.abstain(!sickness.isHealthy() && replaceable && !lastResort);
+        degradation.state() == ServerCondition.State.SLOW && leaderlessMillis >= LAST_RESORT_MILLIS;
+    eligibility.abstain(!degradation.isHealthy() && replaceable && !lastResort);
     if (node != null) {
       act(node, status, electorate, step);
     }
@@ -204,13 +204,13 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
 
   private Electorate poll(LogStatus status) {
     status.peers().forEach(peer -> peers.watch(peer.id()));
-    // A sick server learns only from these reports to which leader it must forward.
+    // A degraded server learns only from these reports to which leader it must forward.
     peers.poll(report.condition().isHealthy() ? PERIOD : TICK);
     return new Electorate(
         status.peers().stream().filter(Peer::voter).map(Peer::id).toList(), peers.all());
   }
 
-  /// A healthy server without others leaves its disk idle: nobody could take its place.
+  /// A healthy server without others leaves its disk idle: no server could replace it.
   private void probe(LogStatus status, long stepMillis) {
     sinceProbeMillis += stepMillis;
     if (sinceProbeMillis >= PERIOD.toMillis()) {
@@ -221,7 +221,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
     }
   }
 
-  private SicknessDetector.Reading read(long stepMillis, long logMillis, long applyMillis) {
+  private DegradationDetector.Reading read(long stepMillis, long logMillis, long applyMillis) {
     SyncProbe.Result probed = supervisor.probe().last();
     long blockedMillis =
         Math.max(
@@ -232,22 +232,22 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
             Math.max(blockedMillis, probed.millis()),
             applyMillis,
             collections.sample(tickMillis, new SystemHeap().totalPauses().toMillis()));
-    return new SicknessDetector.Reading(
+    return new DegradationDetector.Reading(
         stepMillis,
         blockedMillis,
         delays,
         probed.failure().isHealthy() ? supervisor.failure() : probed.failure());
   }
 
-  private ServerCondition combine(ServerCondition sickness, long doubt) {
+  private ServerCondition combine(ServerCondition degradation, long lossTerm) {
     ServerCondition damage = supervisor.repair().condition();
     if (!damage.isHealthy()) {
       return damage;
     }
-    if (!sickness.isHealthy()) {
-      return sickness;
+    if (!degradation.isHealthy()) {
+      return degradation;
     }
-    return doubt == 0
+    return lossTerm == 0
         ? supervisor.scrubber().condition()
         : new ServerCondition(
             Cause.LOST_LOG_END,

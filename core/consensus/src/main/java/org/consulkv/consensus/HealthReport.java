@@ -10,7 +10,7 @@ import org.consulkv.ports.ServerCondition;
 /// The answer to `raft.health`. Later releases may append fields to its encoding.
 ///
 /// @param leads whether the server is the leader of `term`, and ready
-/// @param acceptsEntries false while sending it entries would be in vain
+/// @param acceptsEntries false while it cannot store entries
 /// @param staleTerm it can recover only under a leader of a later term than this; otherwise 0
 /// @param ticketHash identifies its request for the state; empty if it needs none
 record HealthReport(

@@ -6,23 +6,23 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
 /// Says how complete the log of a voter is. It accompanies each vote (ADR 0611).
 ///
-/// @param doubtTerm the voter may have lost acknowledged entries of terms up to this one; 0 if it
+/// @param lossTerm the voter may have lost acknowledged entries of terms up to this one; 0 if it
 ///   never lost any
 /// @param completeTerm its log has all entries that were committed in terms up to this one
-record LogCompleteness(long doubtTerm, long completeTerm) {
+record LogCompleteness(long lossTerm, long completeTerm) {
   /// Protobuf fields that the messages of Ratis lack.
-  private static final int DOUBT_FIELD = 8301;
+  private static final int LOSS_FIELD = 8301;
 
   private static final int COMPLETE_FIELD = 8302;
 
   static LogCompleteness of(RequestVoteReplyProto reply) {
-    return new LogCompleteness(read(reply, DOUBT_FIELD), read(reply, COMPLETE_FIELD));
+    return new LogCompleteness(read(reply, LOSS_FIELD), read(reply, COMPLETE_FIELD));
   }
 
   RequestVoteReplyProto addTo(RequestVoteReplyProto reply) {
     var fields =
         UnknownFieldSet.newBuilder()
-            .addField(DOUBT_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(doubtTerm).build())
+            .addField(LOSS_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(lossTerm).build())
             .addField(
                 COMPLETE_FIELD, UnknownFieldSet.Field.newBuilder().addVarint(completeTerm).build());
     return reply.toBuilder().setUnknownFields(fields.build()).build();

@@ -55,7 +55,7 @@ final class LogDirectory {
   private static final TermIndex NONE = TermIndex.valueOf(0, -1);
 
   /// Stores the highest term in which this server may have lost acknowledged entries.
-  private static final String DOUBT_FILE = "doubt";
+  private static final String LOSS_TERM_FILE = "doubt";
 
   /// Exists while the state differs from that of the majority.
   private static final String DIVERGED_FILE = "diverged";
@@ -74,8 +74,8 @@ final class LogDirectory {
   /// The result of a check.
   ///
   /// @param last the last entry in the log or a snapshot
-  /// @param doubtTerm see [LogCompleteness#doubtTerm]
-  record Checked(LogFiles.Range log, long last, long doubtTerm, LogProgress progress) {}
+  /// @param lossTerm see [LogCompleteness#lossTerm]
+  record Checked(LogFiles.Range log, long last, long lossTerm, LogProgress progress) {}
 
   LogDirectory(RatisLogConfig config) {
     this.config = config;
@@ -131,15 +131,15 @@ final class LogDirectory {
       segments.requireAny();
     }
     long last = Math.max(log.last(), newest.getIndex());
-    long doubtTerm =
-        shared ? doubt(log.torn().isPresent() || last < progress.committed(), last) : 0;
+    long lossTerm =
+        shared ? updateLossTerm(log.torn().isPresent() || last < progress.committed(), last) : 0;
     if (log.torn().isPresent()) {
       LogFiles.cut(log.torn().get());
     }
     return new Checked(
         log,
         last,
-        doubtTerm,
+        lossTerm,
         new LogProgress(
             Math.min(last, progress.committed()), progress.ledTerm(), progress.caughtUp()));
   }
@@ -149,13 +149,13 @@ final class LogDirectory {
   /// unreadable.
   ///
   /// @param lostEnd whether entries after `last` may have been lost
-  private long doubt(boolean lostEnd, long last) throws IOException {
+  private long updateLossTerm(boolean lostEnd, long last) throws IOException {
     long membersIndex = metadata.members().map(LogEntryProto::getIndex).orElse(-1L);
     if (lostEnd && membersIndex > last + 1) {
       // While it caught up, this server would count the votes of earlier members.
       throw DamagedLogException.missing(current, last + 1, membersIndex);
     }
-    Path file = group.resolve(DOUBT_FILE);
+    Path file = group.resolve(LOSS_TERM_FILE);
     Optional<Long> stored =
         CheckedProperties.read(file).map(values -> values.get(TERM)).map(Long::valueOf);
     if (!lostEnd && (stored.isPresent() || Files.notExists(file))) {
@@ -235,8 +235,8 @@ final class LogDirectory {
 
   /// Deletes the records that entries may be missing. An operator who recovers the cluster from
   /// this log accepts their loss.
-  void forgetDoubt() throws IOException {
-    DurableFiles.delete(group.resolve(DOUBT_FILE));
+  void deleteLossRecords() throws IOException {
+    DurableFiles.delete(group.resolve(LOSS_TERM_FILE));
     LogProgress.delete(group);
   }
 

@@ -69,7 +69,7 @@ final class LogLoader {
     }
     committed.set(files.progress().committed());
     caughtUp = files.progress().caughtUp();
-    eligibility.restore(files.doubtTerm(), files.progress().ledTerm());
+    eligibility.restore(files.lossTerm(), files.progress().ledTerm());
     if (directory.hasOtherVoters()) {
       startup.replaying(files.progress().committed(), caughtUp);
     } else {

@@ -23,7 +23,7 @@ import org.consulkv.base.file.DurableFiles;
 record LogProgress(long committed, long ledTerm, boolean caughtUp) {
   static final LogProgress UNKNOWN = new LogProgress(-1, 0, false);
 
-  /// They are written in turns, so that a torn write leaves the other one.
+  /// They are written alternately, so that a torn write leaves the other one.
   private static final List<String> FILES = List.of("progress", "progress-2");
 
   private static final String COMMITTED = "committed";
@@ -59,9 +59,9 @@ record LogProgress(long committed, long ledTerm, boolean caughtUp) {
 
   /// Writes and syncs one of the files.
   ///
-  /// @param turn the number of earlier writes
-  void write(Path group, long turn) throws IOException {
-    Path path = group.resolve(FILES.get(Math.floorMod(turn, FILES.size())));
+  /// @param writes the number of earlier writes
+  void write(Path group, long writes) throws IOException {
+    Path path = group.resolve(FILES.get(Math.floorMod(writes, FILES.size())));
     String text =
         CheckedProperties.encode(
             Map.of(

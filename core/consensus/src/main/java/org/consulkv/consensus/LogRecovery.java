@@ -37,7 +37,7 @@ public final class LogRecovery {
     }
     LogFiles.Range log = directory.check().log();
     LogDirectory.requireState(RatisNode.groupDirectory(config.directory()));
-    directory.forgetDoubt();
+    directory.deleteLossRecords();
     // An index after all entries; the first leader writes the configuration to the log at this
     // index.
     new RaftMetadataBackup(current(config.directory()))

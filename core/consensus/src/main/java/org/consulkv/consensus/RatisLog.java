@@ -260,7 +260,7 @@ public final class RatisLog<R> implements ReplicatedLog<R> {
     supervisor.scrubber().wake();
   }
 
-  /// A sick server may not hear from the leader, or be unable to store its term.
+  /// A degraded server may not hear from the leader, or be unable to store its term.
   private Optional<String> reportedLeader() {
     RatisNode<R> node = supervisor.node();
     if (node != null && health.condition().isHealthy()) {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a [LogReplicator] for one follower of the Ratis leader.
 ///
-/// Threading: the thread that holds `turn` runs the replicator. While the follower keeps up, that
+/// Threading: the thread that holds `permit` runs the replicator. While the follower keeps up, that
 /// is the thread which has appended an entry or received a reply. The appender's own thread does
 /// whatever may block, and sends the heartbeats of an idle log.
 final class RatisLogAppender extends LogAppenderBase implements LogRetention.Follower {
@@ -53,9 +53,9 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
 
   /// Free only while the appender's thread waits. So nothing is sent after that thread has ended,
   /// for which a leader waits when it steps down.
-  private final Semaphore turn = new Semaphore(0);
+  private final Semaphore permit = new Semaphore(0);
 
-  /// Whether something has happened since the holder of the turn began to send.
+  /// Whether something has happened since the holder of the permit began to send.
   private volatile boolean due;
 
   /// An exception on another thread. The appender's thread throws it, so that Ratis replaces it.
@@ -87,13 +87,13 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
   @Override
   public void notifyLogAppender() {
     due = true;
-    // A thread that gets no turn leaves the work to the holder, which checks again afterwards.
-    while (due && turn.tryAcquire()) {
+    // A thread that gets no permit leaves the work to the holder, which checks again afterwards.
+    while (due && permit.tryAcquire()) {
       boolean sent;
       try {
         sent = trySend();
       } finally {
-        turn.release();
+        permit.release();
       }
       if (!sent) {
         signaled.set(true);
@@ -188,11 +188,11 @@ final class RatisLogAppender extends LogAppenderBase implements LogRetention.Fol
 
   private void await() throws InterruptedException {
     long waitNanos = replicator.untilNext().toNanos();
-    turn.release();
+    permit.release();
     if (!due && !signaled.getAndSet(false)) {
       LockSupport.parkNanos(this, waitNanos);
     }
-    turn.acquireUninterruptibly();
+    permit.acquireUninterruptibly();
     signaled.set(false);
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -118,7 +118,7 @@ final class RatisMembership<R> implements LogMembership {
 
   /// Ends this server's term as leader, by a transfer if possible and otherwise by stepping down.
   ///
-  /// @param stalled whether waiting for the entries in flight would be in vain
+  /// @param stalled whether the entries in flight cannot commit, and should not be awaited
   CompletableFuture<Void> endTerm(long term, Optional<String> successor, boolean stalled) {
     return batcher
         .pause()
@@ -150,7 +150,7 @@ final class RatisMembership<R> implements LogMembership {
       Duration timeout = Durations.divide(TRANSFER_TIMEOUT, Math.max(1, reachable.size()));
       return transfer(leader, reachable.iterator(), timeout, "no other voter is reachable");
     }
-    if (leader.isSick(id)) {
+    if (leader.isDegraded(id)) {
       return refuse(id + " is sick and cannot lead; run consul doctor");
     }
     return others.contains(id)

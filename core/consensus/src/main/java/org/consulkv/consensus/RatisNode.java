@@ -236,19 +236,19 @@ final class RatisNode<R> implements RaftState {
             inFlight.clientId(), division.getId(), GROUP, inFlight.nextCallId(), change));
   }
 
-  /// Followers that answered within the last election timeout: sick ones last, and otherwise the
-  /// most recent first.
+  /// Followers that answered within the last election timeout: degraded ones last, and otherwise
+  /// the most recent first.
   List<String> reachableFollowers() {
     long limitMillis = RatisSettings.electionMillis(config.raftMultiplier());
     return division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
         .filter(follower -> follower.getLastRpcElapsedTimeMs() <= limitMillis)
         .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
         .map(follower -> follower.getId().getId().toStringUtf8())
-        .sorted(Comparator.comparing(this::isSick))
+        .sorted(Comparator.comparing(this::isDegraded))
         .toList();
   }
 
-  boolean isSick(String other) {
+  boolean isDegraded(String other) {
     HealthReport report = transport().reports().of(other);
     return report != null && !report.condition().isHealthy();
   }

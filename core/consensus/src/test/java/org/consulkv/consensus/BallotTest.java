@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class BallotTest {
   private static final Set<String> THREE = Set.of("a", "b", "c");
   private static final LogCompleteness INTACT = new LogCompleteness(0, 4);
-  private static final LogCompleteness DOUBTING = new LogCompleteness(5, 4);
+  private static final LogCompleteness INCOMPLETE = new LogCompleteness(5, 4);
   private static final LogCompleteness LAST_LEADER = new LogCompleteness(0, 5);
 
   @Test
@@ -19,32 +19,32 @@ class BallotTest {
   }
 
   @Test
-  void aDoubtingServerNeitherElectsNorIsElectedWithOneOther() {
-    assertThat(counts(List.of(THREE), INTACT, DOUBTING)).isFalse();
-    assertThat(counts(List.of(THREE), DOUBTING, INTACT)).isFalse();
+  void anIncompleteServerNeitherElectsNorIsElectedWithOneOther() {
+    assertThat(counts(List.of(THREE), INTACT, INCOMPLETE)).isFalse();
+    assertThat(counts(List.of(THREE), INCOMPLETE, INTACT)).isFalse();
   }
 
   @Test
-  void theVotesOfAllElectDespiteDoubts() {
-    assertThat(counts(List.of(THREE), DOUBTING, DOUBTING, DOUBTING)).isTrue();
+  void theVotesOfAllElectDespiteLostEntries() {
+    assertThat(counts(List.of(THREE), INCOMPLETE, INCOMPLETE, INCOMPLETE)).isTrue();
   }
 
   @Test
-  void theLeaderOfTheDoubtedTermResolvesTheDoubt() {
-    assertThat(counts(List.of(THREE), LAST_LEADER, DOUBTING)).isTrue();
-    assertThat(counts(List.of(THREE), DOUBTING, LAST_LEADER)).isTrue();
+  void theLeaderOfTheTermOfALossMakesUpForIt() {
+    assertThat(counts(List.of(THREE), LAST_LEADER, INCOMPLETE)).isTrue();
+    assertThat(counts(List.of(THREE), INCOMPLETE, LAST_LEADER)).isTrue();
   }
 
   @Test
-  void aDoubtingCandidateNeedsAMajorityWithoutItself() {
+  void anIncompleteCandidateNeedsAMajorityWithoutItself() {
     List<Set<String>> five = List.of(Set.of("a", "b", "c", "d", "e"));
-    assertThat(counts(five, DOUBTING, INTACT, INTACT)).isFalse();
-    assertThat(counts(five, DOUBTING, INTACT, INTACT, INTACT)).isTrue();
+    assertThat(counts(five, INCOMPLETE, INTACT, INTACT)).isFalse();
+    assertThat(counts(five, INCOMPLETE, INTACT, INTACT, INTACT)).isTrue();
   }
 
   @Test
   void needsBothGroupsWhileTheMembersChange() {
-    assertThat(counts(List.of(THREE, Set.of("a", "b", "c", "d")), INTACT, INTACT, DOUBTING))
+    assertThat(counts(List.of(THREE, Set.of("a", "b", "c", "d")), INTACT, INTACT, INCOMPLETE))
         .isFalse();
   }
 
@@ -54,13 +54,13 @@ class BallotTest {
     eligibility.restore(0, 5);
     assertThat(eligibility.completeness(5)).isEqualTo(LAST_LEADER);
     eligibility.restore(5, 5);
-    assertThat(eligibility.completeness(5)).isEqualTo(DOUBTING);
+    assertThat(eligibility.completeness(5)).isEqualTo(INCOMPLETE);
   }
 
   @Test
   void aVoteCarriesTheCompletenessOfTheLog() {
     RequestVoteReplyProto plain = RequestVoteReplyProto.getDefaultInstance();
-    assertThat(LogCompleteness.of(DOUBTING.addTo(plain))).isEqualTo(DOUBTING);
+    assertThat(LogCompleteness.of(INCOMPLETE.addTo(plain))).isEqualTo(INCOMPLETE);
   }
 
   /// Returns whether the last vote counts. The candidate is a, and the voters are b, c and so on.

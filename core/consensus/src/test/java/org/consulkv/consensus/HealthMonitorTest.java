@@ -22,29 +22,29 @@ class HealthMonitorTest {
   void aLeaderWhoseApplyIsStuckGivesWayAndRecovers() throws IOException {
     var released = new CompletableFuture<Void>();
     try (var servers = TestServers.startCluster(directory, "n1", "n2", "n3")) {
-      RestartableLog sick = servers.leader();
-      sick.stateMachine().beforeApply(released::join);
+      RestartableLog degraded = servers.leader();
+      degraded.stateMachine().beforeApply(released::join);
       try {
-        var _ = sick.propose("one");
-        Await.until(() -> !sick.log().leads());
+        var _ = degraded.propose("one");
+        Await.until(() -> !degraded.log().leads());
         RestartableLog next = servers.leader();
         assertThat(next.commit("two")).isEqualTo(2);
         Await.until(() ->
             next.log()
                     .health()
                     .peers()
-                    .getOrDefault(sick.config().id(), ServerCondition.HEALTHY)
+                    .getOrDefault(degraded.config().id(), ServerCondition.HEALTHY)
                     .cause()
                 == Cause.STUCK_APPLY);
         assertThat(
                 RestartableLog.reasonOf(
-                    next.log().membership().transferLeadership(sick.config().id())))
+                    next.log().membership().transferLeadership(degraded.config().id())))
             .isEqualTo(LogException.Reason.REFUSED);
       } finally {
         released.complete(null);
       }
-      Await.until(() -> sick.log().health().condition().isHealthy());
-      assertThat(sick.stateMachine().commands()).containsExactly("one", "two");
+      Await.until(() -> degraded.log().health().condition().isHealthy());
+      assertThat(degraded.stateMachine().commands()).containsExactly("one", "two");
     }
   }
 

@@ -38,17 +38,17 @@ class LogDirectoryTest {
     group = RatisNode.groupDirectory(server.config().directory());
     segment = server.segments().getLast();
     files.metadata().replaceMembers(LogRecovery.entry(MEMBERS, 0));
-    assertThat(files.check().doubtTerm()).isZero();
+    assertThat(files.check().lossTerm()).isZero();
   }
 
   @Test
-  void doubtsALogThatLostWholeEntriesEvenIfTheRecordOfThatIsDamaged() throws IOException {
+  void reportsTheLossOfWholeEntriesEvenIfTheRecordOfThatIsDamaged() throws IOException {
     new LogProgress(3, 0, true).write(group, 0);
     files.segments().truncateAfter(2);
-    assertThat(files.check().doubtTerm()).isEqualTo(1);
+    assertThat(files.check().lossTerm()).isEqualTo(1);
     LogProgress.delete(group);
     Files.writeString(group.resolve("doubt"), "term=0\n");
-    assertThat(files.check().doubtTerm()).isEqualTo(1);
+    assertThat(files.check().lossTerm()).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -60,7 +60,7 @@ class LogDirectoryTest {
     new LogProgress(1, 0, true).write(group, 0);
     LogDirectory.Checked checked = files.check();
     assertThat(checked.log().last()).isEqualTo(1);
-    assertThat(checked.doubtTerm()).isEqualTo(1);
+    assertThat(checked.lossTerm()).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -150,11 +150,11 @@ class LogDirectoryTest {
   }
 
   @Test
-  void doubtsATermInWhichItDidNotVoteAlthoughRatisLostIt() throws IOException {
+  void recordsALossInATermWithoutAVoteAlthoughRatisLostThatTerm() throws IOException {
     files.metadata().saveTerm(7);
     Files.writeString(server.current().resolve("raft-meta"), "");
     Damage.flip(server, "last");
-    assertThat(files.check().doubtTerm()).isEqualTo(7);
+    assertThat(files.check().lossTerm()).isEqualTo(7);
   }
 
   @Test

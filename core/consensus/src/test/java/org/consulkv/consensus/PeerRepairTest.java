@@ -60,7 +60,8 @@ class PeerRepairTest {
     Damage.flip(a, "third");
     servers.restart(a);
     servers.restart(b);
-    servers.stop(a); // the doubt must outlast the damage, which the first start has cut
+    servers.stop(
+        a); // the record of the loss must outlast the damage, which the first start has cut
     servers.restart(a);
     Await.until(() -> condition(a).awaited().equals(List.of(leader.config().id())));
     assertThat(condition(a).cause()).isEqualTo(Cause.LOST_LOG_END);
@@ -69,7 +70,7 @@ class PeerRepairTest {
   }
 
   @Test
-  void theLastLeaderAndADoubtingServerContinueWithoutTheThird() throws IOException {
+  void theLastLeaderAndAnIncompleteServerContinueWithoutTheThird() throws IOException {
     servers.stop(b);
     leader.commit("third");
     servers.stop(a);

@@ -60,18 +60,18 @@ class RatisMembershipTest {
   @Test
   void bootstrapsAClusterOnALogWithoutMembers() throws IOException {
     servers.stop(first);
-    RestartableLog founder = servers.start("n1", List.of());
+    RestartableLog initial = servers.start("n1", List.of());
     RestartableLog other = servers.start("n2", List.of());
 
-    founder.log().bootstrap(new Peer("n1", "", true));
-    TestServers.eventually(() -> founder.log().membership().put(new Peer("n2", "", true)));
-    founder.commit("b");
-    servers.stop(founder);
-    servers.restart(founder);
+    initial.log().bootstrap(new Peer("n1", "", true));
+    TestServers.eventually(() -> initial.log().membership().put(new Peer("n2", "", true)));
+    initial.commit("b");
+    servers.stop(initial);
+    servers.restart(initial);
     servers.leader().commit("c");
 
     Await.until(() -> other.stateMachine().commands().equals(List.of("b", "c")));
-    assertThat(founder.log().status().peers()).extracting(Peer::id).containsOnly("n1", "n2");
+    assertThat(initial.log().status().peers()).extracting(Peer::id).containsOnly("n1", "n2");
   }
 
   @Test

@@ -12,14 +12,15 @@ import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.junit.jupiter.api.Test;
 
-/// Runs [SicknessDetector] and [StepDownPolicy] for the leader of three servers, in virtual time.
+/// Runs [DegradationDetector] and [StepDownPolicy] for the leader of three servers, in virtual
+/// time.
 class StepDownPolicyTest {
   private static final long STEP = 100;
   private static final List<String> VOTERS = List.of("a", "b", "c");
   private static final DelayMeter FAST = new DelayMeter(2, 0, 1);
   private static final DelayMeter SLOW = new DelayMeter(300, 0, 1);
 
-  private final SicknessDetector detector = new SicknessDetector();
+  private final DegradationDetector detector = new DegradationDetector();
   private final StepDownPolicy succession = new StepDownPolicy();
   private final Map<String, HealthReport> others =
       new HashMap<>(Map.of("b", report(FAST), "c", report(FAST)));
@@ -98,7 +99,7 @@ class StepDownPolicyTest {
   }
 
   @Test
-  void oneLongCollectionIsNoSickness() {
+  void oneLongCollectionIsNoDegradation() {
     var meter = new CollectionMeter();
     run(30_000, () -> new DelayMeter(2, 0, meter.sample(now, Math.clamp(now - 10_000, 0, 4_000))));
     assertThat(handovers).isEmpty();
@@ -109,7 +110,7 @@ class StepDownPolicyTest {
     failure = new ServerCondition(Cause.FULL_DISK, "full");
     run(1_000, () -> FAST);
     failure = ServerCondition.HEALTHY;
-    run(SicknessDetector.HOLD_MILLIS - STEP, () -> FAST);
+    run(DegradationDetector.HOLD_MILLIS - STEP, () -> FAST);
     assertThat(condition.cause()).isEqualTo(Cause.FULL_DISK);
     run(STEP, () -> FAST);
     assertThat(condition).isEqualTo(ServerCondition.HEALTHY);
@@ -123,7 +124,7 @@ class StepDownPolicyTest {
       var electorate = new Electorate(VOTERS, others);
       condition =
           detector.step(
-              new SicknessDetector.Reading(STEP, own.diskMillis(), own, failure), electorate);
+              new DegradationDetector.Reading(STEP, own.diskMillis(), own, failure), electorate);
       succession
           .step(STEP, true, detector.symptom(), report(own), electorate)
           .ifPresent(_ -> handovers.add(now));

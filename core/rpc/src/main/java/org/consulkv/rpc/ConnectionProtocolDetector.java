@@ -23,7 +23,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consulkv.base.release.Release;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -60,7 +60,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
   private final RpcMethods methods;
   private final Optional<RpcTls> tls;
   private final RpcLimits limits;
-  private final Turns streams;
+  private final FairQueue streams;
   private final @Nullable EventLoopGroup streamLoops;
   private boolean moving;
   private @Nullable Future<?> timeout;
@@ -69,7 +69,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
       RpcMethods methods,
       Optional<RpcTls> tls,
       RpcLimits limits,
-      Turns streams,
+      FairQueue streams,
       @Nullable EventLoopGroup streamLoops) {
     this.streamLoops = streamLoops;
     this.tls = tls;
@@ -87,7 +87,7 @@ final class ConnectionProtocolDetector extends ByteToMessageDecoder {
       RpcMethods methods,
       Optional<RpcTls> tls,
       RpcLimits limits,
-      Turns streams,
+      FairQueue streams,
       @Nullable EventLoopGroup streamLoops) {
     pipeline.addLast(new ReadTimeoutHandler(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     if (methods.otherProtocol().orElse(null) instanceof ForeignProtocol other) {

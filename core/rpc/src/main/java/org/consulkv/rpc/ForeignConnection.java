@@ -6,7 +6,7 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
-import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
@@ -20,12 +20,12 @@ public final class ForeignConnection {
   private final ChannelPipeline pipeline;
   private final Optional<RpcTls> tls;
   private final RpcLimits limits;
-  private final Turns streams;
+  private final FairQueue streams;
   private boolean anonymous;
 
   /// @param streams one permit per stream that may be open
   public ForeignConnection(
-      ChannelPipeline pipeline, Optional<RpcTls> tls, RpcLimits limits, Turns streams) {
+      ChannelPipeline pipeline, Optional<RpcTls> tls, RpcLimits limits, FairQueue streams) {
     this.pipeline = pipeline;
     this.tls = tls;
     this.limits = limits;

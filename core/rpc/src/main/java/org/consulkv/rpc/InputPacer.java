@@ -6,8 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/// Passes input on in small pieces, and takes turns with the other connections of the event loop,
-/// which include those of Raft. One read can contain thousands of frames that each cause work and a
+/// Passes input on in small pieces, and yields to the other connections of the event loop, which
+/// include those of Raft. One read can contain thousands of frames that each cause work and a
 /// reply. Nothing is read while input waits here.
 ///
 /// Threading: confined to the event loop of the connection.

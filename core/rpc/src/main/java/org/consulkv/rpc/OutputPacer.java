@@ -11,9 +11,9 @@ import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.channels.ClosedChannelException;
 
-/// Passes output to TLS in pieces. A long flush takes turns with the other connections of the event
-/// loop, which include those of Raft. [SslHandler] encrypts all that it has before it sends any of
-/// it. That can take seconds, after which the caller considers the server dead.
+/// Passes output to TLS in pieces. A long flush yields to the other connections of the event loop,
+/// which include those of Raft. [SslHandler] encrypts all that it has before it sends any of it.
+/// That can take seconds, after which the caller considers the server dead.
 ///
 /// Waiting output counts for the channel's writability.
 ///

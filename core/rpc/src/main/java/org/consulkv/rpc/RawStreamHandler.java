@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods.RpcStreamHandler;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -34,14 +34,14 @@ final class RawStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private final RpcStreamHandler handler;
   private final RpcStreamHandler refusal;
-  private final Turns streams;
+  private final FairQueue streams;
   private final RpcPeer peer;
   private final CompletableFuture<Void> requestEnded = new CompletableFuture<>();
   private @Nullable RequestStream request;
   private @Nullable ResponseStream response;
 
   RawStreamHandler(
-      RpcStreamHandler handler, RpcStreamHandler refusal, Turns streams, RpcPeer peer) {
+      RpcStreamHandler handler, RpcStreamHandler refusal, FairQueue streams, RpcPeer peer) {
     this.handler = handler;
     this.refusal = refusal;
     this.streams = streams;
@@ -76,7 +76,7 @@ final class RawStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private void run(Channel channel, RequestStream in, ResponseStream out) {
-    Optional<Turns.Slot> slot = admit();
+    Optional<FairQueue.Slot> slot = admit();
     try {
       var _ =
           peer.calls(() -> {
@@ -91,11 +91,11 @@ final class RawStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
           .log("RPC stream failed");
       onEventLoop(channel, () -> reset(channel));
     } finally {
-      slot.ifPresent(Turns.Slot::close);
+      slot.ifPresent(FairQueue.Slot::close);
     }
   }
 
-  private Optional<Turns.Slot> admit() {
+  private Optional<FairQueue.Slot> admit() {
     try {
       return Optional.of(streams.await(CallerId.ofAddress(peer.ip())));
     } catch (RpcException _) {

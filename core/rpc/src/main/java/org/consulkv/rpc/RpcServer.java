@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.consulkv.limits.connections.ConnectionsByAddress;
-import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +66,7 @@ public final class RpcServer implements AutoCloseable {
         SocketTransport.best()
             .loops("rpc-stream", Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 2));
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    Turns streams = ServerStreamHandler.slots(limits.streams());
+    FairQueue streams = ServerStreamHandler.slots(limits.streams());
     AtomicInteger open = new AtomicInteger();
     ConnectionsByAddress callers = new ConnectionsByAddress(limits.connectionsPerAddress());
     ChannelFuture binding =
@@ -124,7 +124,7 @@ public final class RpcServer implements AutoCloseable {
   }
 
   /// The event loop of the connection, while a handler is called for another server. Empty for
-  /// client agents, whose calls have to take turns.
+  /// client agents, whose calls must be queued fairly.
   public static Optional<EventLoop> loopOfCallingServer() {
     return LOOP_OF_CALLING_SERVER.orElse(Optional.empty());
   }

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
@@ -37,7 +37,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private static final Duration MAX_WAIT = Duration.ofMillis(250);
 
   private final RpcMethods methods;
-  private final Turns streams;
+  private final FairQueue streams;
   private final CallerRole caller;
   private final RpcPeer peer;
   private @Nullable RequestStream request;
@@ -46,7 +46,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private boolean requestEnded;
   private boolean responseEnded;
 
-  ServerStreamHandler(RpcMethods methods, Turns streams, CallerRole caller, RpcPeer peer) {
+  ServerStreamHandler(RpcMethods methods, FairQueue streams, CallerRole caller, RpcPeer peer) {
     this.peer = peer;
     this.caller = caller;
     this.methods = methods;
@@ -116,12 +116,13 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /// Returns the slots for the streams of one server, of which no address can take all.
-  static Turns slots(int count) {
-    Turns.Refusal refusal = _ -> new RpcException(Reason.UNREACHABLE, "too many streams are open");
-    return Turns.forHolding(count, QueueLimits.of(count, MAX_WAIT, refusal));
+  static FairQueue slots(int count) {
+    FairQueue.Refusal refusal =
+        _ -> new RpcException(Reason.UNREACHABLE, "too many streams are open");
+    return FairQueue.forHolding(count, QueueLimits.of(count, MAX_WAIT, refusal));
   }
 
-  private Turns.Slot admit(String method) {
+  private FairQueue.Slot admit(String method) {
     if (!methods.permits(caller, method)) {
       throw ServerCallHandler.refusal(caller, method);
     }

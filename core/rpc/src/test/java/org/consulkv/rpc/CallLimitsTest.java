@@ -108,15 +108,15 @@ class CallLimitsTest {
 
   @Test
   void theCallerWithTheMostMemoryGivesWay() {
-    EmbeddedChannel greedy = connect("a:1");
+    EmbeddedChannel noisy = connect("a:1");
     for (int number = 0; number < 3; number++) {
-      call(greedy, number, "wait", 16 * KIB);
+      call(noisy, number, "wait", 16 * KIB);
     }
 
-    assertThat(call(greedy, 3, "wait", 16 * KIB)).contains("too much memory");
+    assertThat(call(noisy, 3, "wait", 16 * KIB)).contains("too much memory");
     assertThat(call(connect("b:1"), 1, "peer", 16 * KIB)).endsWith("b:1");
-    greedy.runPendingTasks();
-    assertThat(greedy.isOpen()).isFalse();
+    noisy.runPendingTasks();
+    assertThat(noisy.isOpen()).isFalse();
     assertThat(calls).hasSize(3).allMatch(CompletableFuture::isCancelled);
   }
 

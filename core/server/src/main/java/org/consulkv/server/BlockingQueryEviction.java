@@ -9,9 +9,9 @@ import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.log.ReadBarrier;
 
-/// Ends the blocking queries of a sick server, which might never see another change. Their clients
-/// repeat them, and then reach another server. It repeats while the server is sick, because queries
-/// wait here whenever no other leader is known.
+/// Ends the blocking queries of a degraded server, which might never see another change. Their
+/// clients repeat them, and then reach another server. It repeats while the server is degraded,
+/// because queries wait here whenever no other leader is known.
 final class BlockingQueryEviction {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 

@@ -26,7 +26,7 @@ class ForbiddenApisTest {
       List.of("java.lang.String#getBytes(int,int,byte[],int)");
 
   private static final Pattern CALLING_FILE = Pattern.compile("\\((\\w+)\\.java");
-  private static final String CLOCK_AND_CHANCE = "clock-and-chance.txt";
+  private static final String CLOCK_AND_RANDOMNESS = "clock-and-chance.txt";
   private static final String IO_AND_THREADS = "io-and-threads.txt";
 
   @Test
@@ -48,14 +48,14 @@ class ForbiddenApisTest {
   void stateUsesNoClockRandomnessInputOutputOrThreads() throws Exception {
     List<Path> state = List.of(Repository.module("state"));
 
-    assertThat(violations(state, CLOCK_AND_CHANCE)).isEmpty();
+    assertThat(violations(state, CLOCK_AND_RANDOMNESS)).isEmpty();
     assertThat(violations(state, IO_AND_THREADS)).isEmpty();
   }
 
   @Test
   void theServerUsesClockAndRandomnessThroughPorts() throws Exception {
-    assertThat(violations(List.of(Repository.module("server")), CLOCK_AND_CHANCE)).isEmpty();
-    assertThat(violations(List.of(Repository.module("consul-interop")), CLOCK_AND_CHANCE))
+    assertThat(violations(List.of(Repository.module("server")), CLOCK_AND_RANDOMNESS)).isEmpty();
+    assertThat(violations(List.of(Repository.module("consul-interop")), CLOCK_AND_RANDOMNESS))
         .noneMatch(line -> line.contains("org.consulkv.interop.snapshot."));
   }
 

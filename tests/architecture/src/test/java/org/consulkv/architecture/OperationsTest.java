@@ -265,7 +265,7 @@ class OperationsTest {
     return ArchitectureTest.CLASSES.stream();
   }
 
-  /// Includes calls that return such a type, whose result could be passed on without naming it.
+  /// Includes calls that return such a type, whose result could be used without naming it.
   private static Stream<String> uses(JavaClass type, Pattern names) {
     return Stream.concat(
         type.getDirectDependenciesFromSelf().stream()

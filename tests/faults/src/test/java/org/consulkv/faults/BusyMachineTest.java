@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Servers with the default timeouts share the processors and the disk with other work. None of
-/// them may be taken for sick so that the leader changes.
+/// them may be taken for degraded so that the leader changes.
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @FaultTier
 @LongFaultsOnly

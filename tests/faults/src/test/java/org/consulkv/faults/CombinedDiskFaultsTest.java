@@ -85,13 +85,13 @@ class CombinedDiskFaultsTest {
     servers.prepare(fault);
     Cluster cluster = servers.cluster();
     Node leader = cluster.leader();
-    Node sick = random.nextBoolean() ? leader : cluster.others(leader).get(random.nextInt(2));
+    Node degraded = random.nextBoolean() ? leader : cluster.others(leader).get(random.nextInt(2));
     System.out.printf(
         "%s on %s (the leader is %s), then %s%n",
-        fault, sick.settings().name(), leader.settings().name(), other);
+        fault, degraded.settings().name(), leader.settings().name(), other);
     var delays = new RandomDelays(random.nextLong());
-    fault.inject(sick, random);
-    fault.awaitReached(sick);
+    fault.inject(degraded, random);
+    fault.awaitReached(degraded);
     delays.pause(Duration.ZERO, Duration.ofSeconds(3));
     Runnable healOther = other.inject(cluster);
     // Damage on further servers may rightly need an operator if this one has damaged files.
@@ -101,11 +101,11 @@ class CombinedDiskFaultsTest {
           .forEach(server -> PowerCut.TEARS_WRITES.damage(server, random));
     }
     delays.pause(TestScale.ofThisRun().faultFrom(), TestScale.ofThisRun().faultTo());
-    FaultyDisk.of(sick).heal();
+    FaultyDisk.of(degraded).heal();
     delays.pause(Duration.ZERO, Duration.ofSeconds(1));
     healOther.run();
-    fault.awaitRewritten(sick);
+    fault.awaitRewritten(degraded);
     servers.awaitRecovered();
-    return FaultyDisk.of(sick).hits();
+    return FaultyDisk.of(degraded).hits();
   }
 }

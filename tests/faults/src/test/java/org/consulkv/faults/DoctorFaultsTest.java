@@ -122,7 +122,7 @@ class DoctorFaultsTest {
   }
 
   @Test
-  void namesFaultsOfDisksOnTheSickServerAndOnAnother() {
+  void namesFaultsOfDisksOnTheDegradedServerAndOnAnother() {
     List<DiskFault> faults =
         selected(DiskFault.values()).stream().filter(fault -> expected(fault).isPresent()).toList();
     if (!faults.isEmpty()) {
@@ -139,15 +139,15 @@ class DoctorFaultsTest {
       assertThat(writer.client().put("/v1/kv/k" + i, "v").reply().status()).isEqualTo(200);
     }
     servers.prepare(fault);
-    Node sick = servers.cluster().leader();
-    String expected = "(" + expected(fault).orElseThrow() + ") .*" + name(sick);
+    Node degraded = servers.cluster().leader();
+    String expected = "(" + expected(fault).orElseThrow() + ") .*" + name(degraded);
 
-    fault.inject(sick, random);
-    awaitFirst(fault, servers.cluster().others(sick).getFirst(), expected);
-    awaitFirst(fault, sick, expected);
+    fault.inject(degraded, random);
+    awaitFirst(fault, servers.cluster().others(degraded).getFirst(), expected);
+    awaitFirst(fault, degraded, expected);
 
-    FaultyDisk.of(sick).heal();
-    awaitFirst(fault, sick, NOTHING + "|damage-repaired");
+    FaultyDisk.of(degraded).heal();
+    awaitFirst(fault, degraded, NOTHING + "|damage-repaired");
   }
 
   private static <F extends Enum<F>> List<F> selected(F[] faults) {

@@ -10,7 +10,7 @@ import org.consulkv.config.source.ConfigValues;
 /// @param agent for what the agent does by itself
 /// @param agentRecovery accepted by this agent without asking the servers
 /// @param configFileRegistration for services and checks of configuration files
-/// @param dns for DNS questions
+/// @param dns for DNS queries
 /// @param replication for the replication from the primary datacenter
 public record AclTokensConfig(
     String initialManagement,

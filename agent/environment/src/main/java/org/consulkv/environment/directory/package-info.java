@@ -1,4 +1,4 @@
-/// The data directory of an agent: its lock, the node id, and the files that tell whether a server
+/// The data directory of an agent: its lock, the node id, and the files that show whether a server
 /// has lost its state.
 @NullMarked
 package org.consulkv.environment.directory;

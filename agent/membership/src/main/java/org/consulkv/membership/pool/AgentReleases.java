@@ -13,7 +13,7 @@ import org.consulkv.gossip.serf.PoolEvent;
 import org.jspecify.annotations.Nullable;
 
 /// Infers the release of a calling client agent of Consul from the LAN pool, because calls carry
-/// none (ADR 0701). In doubt, the answer is the older release.
+/// none (ADR 0701). If a release is uncertain, the older one is assumed.
 ///
 /// Threading: thread-safe. Its lock guards the members; readers share an immutable summary.
 public final class AgentReleases {

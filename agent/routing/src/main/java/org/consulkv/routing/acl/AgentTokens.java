@@ -165,7 +165,7 @@ public final class AgentTokens {
     return first(Kind.AGENT, Kind.DEFAULT);
   }
 
-  /// The token for DNS questions: `dns`, else `default`.
+  /// The token for DNS queries: `dns`, else `default`.
   public String dns() {
     return first(Kind.DNS, Kind.DEFAULT);
   }

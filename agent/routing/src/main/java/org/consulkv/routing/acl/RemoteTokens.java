@@ -122,9 +122,9 @@ public final class RemoteTokens implements TokenSource {
     ttlNanos = Math.max(SHORTEST_TTL.toNanos(), ttl.toNanos());
   }
 
-  /// Creates the source of a sick server. It keeps answers only for a second, and has no down
+  /// Creates the source of a degraded server. It keeps answers only for a second, and has no down
   /// policy.
-  public static ServerTokens.OtherServers forSickServer(Cluster cluster) {
+  public static ServerTokens.OtherServers forDegradedServer(Cluster cluster) {
     return new RemoteTokens(
         secret -> ask(cluster, secret), cluster.router()::nanos, "deny", SHORTEST_TTL)
     .new RecentAnswers();
@@ -287,7 +287,7 @@ public final class RemoteTokens implements TokenSource {
       token.answeredNanos = clock.getAsLong();
     }
     Known present = known.peek(secret);
-    if (present == null || present.equals(token)) { // otherwise a later question has replaced it
+    if (present == null || present.equals(token)) { // otherwise a later lookup has replaced it
       known.put(secret, token, ENTRY_BYTES + token.memoryBytes());
     }
   }

@@ -6,23 +6,24 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.engine.gateway.Envelope;
 
 /// Runs the parts of calls whose time grows with the state or the request. They use at most half of
 /// the processors, and neither a network thread nor a thread of the log. Tasks must not block.
-/// Callers take turns. The first step of a call has a bounded wait ([#start]). Later steps are
-/// never refused, because a write may have been made; the limits on open calls bound their number.
+/// Callers are served round robin. The first step of a call has a bounded wait ([#start]). Later
+/// steps are never refused, because a write may have been made; the limits on open calls bound
+/// their number.
 ///
 /// Threading: thread-safe.
 public final class CallWorkers {
   private static final int MAX_WAITING = 4096;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-  private static final Turns TURNS =
-      Turns.forWork(
+  private static final FairQueue QUEUE =
+      FairQueue.forWork(
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
           QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("long calls")));
   private static final Executor SHARED = of(CallerId.SYSTEM);
@@ -33,7 +34,7 @@ public final class CallWorkers {
   /// if the queue is full or the wait is too long; the step has not run then.
   public static CompletableFuture<Void> start(CallerId caller, Runnable step) {
     // A copy, because cancelling the call must not free the slot of a step that continues.
-    return TURNS
+    return QUEUE
         .run(caller, () -> CompletableFuture.runAsync(step, Thread::startVirtualThread))
         .copy();
   }
@@ -47,7 +48,7 @@ public final class CallWorkers {
 
   /// Returns the executor for the later steps of a caller's calls.
   public static Executor of(CallerId caller) {
-    return TURNS.executor(caller, Thread::startVirtualThread);
+    return QUEUE.executor(caller, Thread::startVirtualThread);
   }
 
   /// Returns the executor for the calls of an agent whose token is not resolved yet.

@@ -44,7 +44,7 @@ public final class ReadYourWrites {
     return known.reached();
   }
 
-  /// A sick server does not wait: the leader answers its reads.
+  /// A degraded server does not wait: the leader answers its reads.
   private CompletableFuture<Boolean> startWaiting(long index) {
     return applies.isEmpty() || server.orElseThrow().replica().needsOtherServer()
         ? CompletableFuture.completedFuture(false)

@@ -15,7 +15,7 @@ class CallWorkersTest {
     CompletableFuture<String> other;
     try {
       for (int i = 0; i < 10_000 && !last.isDone(); i++) {
-        last = CallWorkers.start(CallerId.ofToken("greedy"), proceed::join);
+        last = CallWorkers.start(CallerId.ofToken("noisy"), proceed::join);
       }
       other =
           CallWorkers.compose(

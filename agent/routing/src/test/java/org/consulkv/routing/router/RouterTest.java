@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RouterTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private final FakeCluster cluster = new FakeCluster();
   private final Router router = cluster.router(1, 100);
@@ -228,9 +228,9 @@ class RouterTest {
 
   @Test
   void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
-    assertThat(IntStream.range(0, 100).filter(_ -> !router.toLeader(callOf(GREEDY)).isDone()))
+    assertThat(IntStream.range(0, 100).filter(_ -> !router.toLeader(callOf(NOISY)).isDone()))
         .hasSize(88);
-    assertThat(router.hold(GREEDY, router.nanos(), () -> {})).isFalse();
+    assertThat(router.hold(NOISY, router.nanos(), () -> {})).isFalse();
 
     CompletableFuture<Optional<Bytes>> other = router.toLeader(callOf(OTHER));
     cluster.leads = true;

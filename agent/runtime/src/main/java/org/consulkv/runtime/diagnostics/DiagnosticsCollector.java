@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition;
@@ -237,7 +237,7 @@ public final class DiagnosticsCollector implements Diagnostics {
   private List<Condition> conditions(Server server) {
     String progress = loading();
     return Stream.concat(
-            server.conditions().sick().values().stream()
+            server.conditions().degraded().values().stream()
                 .map(it ->
                     new Condition(
                         it.node(), ConditionReport.word(it.cause()), it.detail(), it.awaited())),

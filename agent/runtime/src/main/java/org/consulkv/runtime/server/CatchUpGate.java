@@ -25,7 +25,7 @@ public final class CatchUpGate {
   private final RequestGate gate;
   private final Timers timers;
   private volatile boolean opened;
-  private volatile boolean sick;
+  private volatile boolean degraded;
 
   private CatchUpGate(Server server, RequestGate gate, Timers timers) {
     this.server = server;
@@ -42,7 +42,8 @@ public final class CatchUpGate {
   }
 
   private boolean diverts() {
-    return server.reads().divertsAgents() || (sick && !opened && !server.reads().prefersLeader());
+    return server.reads().divertsAgents()
+        || (degraded && !opened && !server.reads().prefersLeader());
   }
 
   /// Checks again until the gate is open: the leader may be lost before this server has caught up.
@@ -75,9 +76,9 @@ public final class CatchUpGate {
           if (failure == null || retries == 0) {
             open();
           } else if (UnusableStateException.caused(failure)) {
-            // A sick server must answer calls about itself. It diverts the others until it has
+            // A degraded server must answer calls about itself. It diverts the others until it has
             // caught up.
-            sick = true;
+            degraded = true;
             gate.open();
             Scheduled _ = timers.after(RETRY_PAUSE, () -> awaitBarrier(retries));
           } else {

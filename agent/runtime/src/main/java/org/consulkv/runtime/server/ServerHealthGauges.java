@@ -3,7 +3,7 @@ package org.consulkv.runtime.server;
 import java.time.Instant;
 import java.util.EnumSet;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.ServerCondition.Cause;

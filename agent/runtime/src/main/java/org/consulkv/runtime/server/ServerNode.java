@@ -19,7 +19,7 @@ import org.consulkv.environment.directory.ServerMetadataFile;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.environment.process.ServerPort;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.AsyncErrors;

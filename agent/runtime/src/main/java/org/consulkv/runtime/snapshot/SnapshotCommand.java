@@ -12,7 +12,7 @@ import org.consulkv.base.text.GoDuration;
 import org.consulkv.checks.probe.command.ProcessGroup;
 import org.consulkv.checks.result.OutputBuffer;
 import org.consulkv.config.cluster.RaftConfig.SnapshotCommandConfig;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

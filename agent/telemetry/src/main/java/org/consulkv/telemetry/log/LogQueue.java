@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 
 /// Writes lines to one output in the background, so that a hung disk or a full pipe blocks no
 /// caller. Lines that do not fit into the queue or cannot be written are dropped, and their number

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A line on standard error that shows how far long work has come, such as `Uploading: 120 of 400
-/// MB (30 %), 12s`. It is rewritten in place, and erased at the end. See [Terminal#progress].
+/// A line on standard error that shows the progress of long work, such as `Uploading: 120 of 400 MB
+/// (30 %), 12s`. It is rewritten in place, and erased at the end. See [Terminal#progress].
 ///
 /// Threading: guarded by its own lock; a thread of its own refreshes the line.
 public final class Progress implements AutoCloseable {

@@ -51,8 +51,8 @@ final class Diagnosis {
 
   private final List<JsonObject> servers;
 
-  /// Names and addresses of the servers that were reported as failed or sick. Their other symptoms
-  /// are left out.
+  /// Names and addresses of the servers that were reported as failed or degraded. Their other
+  /// symptoms are left out.
   private final Set<String> down = new HashSet<>();
 
   Diagnosis(Facts facts, Report report) {
@@ -70,8 +70,8 @@ final class Diagnosis {
   }
 
   void run() {
-    Map<String, Problem> sick = Sickness.ofServers(agents, report);
-    down.addAll(sick.keySet());
+    Map<String, Problem> degraded = ServerFaults.ofServers(agents, report);
+    down.addAll(degraded.keySet());
     var network = new Reachability(agents, report);
     down.addAll(network.run());
     facts.agent().ifPresentOrElse(this::pool, this::publicFaults);
@@ -88,10 +88,10 @@ final class Diagnosis {
 
       replica(node, agent.object("Replica"));
       // A repair says nothing about the disk, and never ends on one that fails.
-      if (!sick.containsKey(node) || sick.get(node) == Problem.SERVER_REPAIRING) {
+      if (!degraded.containsKey(node) || degraded.get(node) == Problem.SERVER_REPAIRING) {
         disk(node, agent.object("Disk"), agent.isTrue("Server"));
       }
-      if (!sick.containsKey(node)) {
+      if (!degraded.containsKey(node)) {
         repair(agent);
       }
       protection(node, agent.object("Protection"));
@@ -125,7 +125,7 @@ final class Diagnosis {
 
   private void publicFaults() {
     for (String fault : facts.faults()) {
-      Problem problem = Sickness.problem(fault);
+      Problem problem = ServerFaults.problem(fault);
       report.cause(
           problem,
           problem == Problem.SERVER_LOADING

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.consulkv.cli.json.JsonObject;
 
-/// Compares what the examined agents see of each server, to tell a failed server from a fault of
-/// the network or of a certificate.
+/// Compares what the examined agents see of each server, to distinguish a failed server from a
+/// fault of the network or of a certificate.
 ///
 /// Threading: confined to one thread.
 final class Reachability {

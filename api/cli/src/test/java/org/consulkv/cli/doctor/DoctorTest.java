@@ -95,7 +95,7 @@ class DoctorTest {
   }
 
   /// Only another server reports the condition.
-  private void sick(String cause, String... awaited) {
+  private void degraded(String cause, String... awaited) {
     JsonObject condition = parse("{'Node':'s3','Detail':'d'}").put("Cause", cause);
     server(0).put("Conditions", List.of(condition.put("Awaited", List.of(awaited))));
     peers.getLast().put("Healthy", false);
@@ -208,17 +208,17 @@ class DoctorTest {
             t -> t.own.put("Faults", List.of("gossip-key")).put("JoinError", "no key")),
         new Case(
             "critical awaits-voters s3: lost-log-end (d); it waits for s1",
-            t -> t.sick("lost-log-end", "s1")),
-        new Case("critical files-damaged s3", t -> t.sick("damaged-files")),
-        new Case("critical disk-hung s3", t -> t.sick("hung-disk")),
-        new Case("critical disk-slow s3", t -> t.sick("slow-disk")),
-        new Case("critical disk-full s3", t -> t.sick("full-disk")),
-        new Case("critical disk-failing s3", t -> t.sick("disk-errors")),
-        new Case("critical memory-full s3", t -> t.sick("low-memory")),
-        new Case("critical apply-stuck s3", t -> t.sick("stuck-apply")),
-        new Case("critical data-differs s3", t -> t.sick("diverged-state")),
-        new Case("critical server-repairing s3", t -> t.sick("fetching-state")),
-        new Case("critical server-loading s3", t -> t.sick("loading-data")),
+            t -> t.degraded("lost-log-end", "s1")),
+        new Case("critical files-damaged s3", t -> t.degraded("damaged-files")),
+        new Case("critical disk-hung s3", t -> t.degraded("hung-disk")),
+        new Case("critical disk-slow s3", t -> t.degraded("slow-disk")),
+        new Case("critical disk-full s3", t -> t.degraded("full-disk")),
+        new Case("critical disk-failing s3", t -> t.degraded("disk-errors")),
+        new Case("critical memory-full s3", t -> t.degraded("low-memory")),
+        new Case("critical apply-stuck s3", t -> t.degraded("stuck-apply")),
+        new Case("critical data-differs s3", t -> t.degraded("diverged-state")),
+        new Case("critical server-repairing s3", t -> t.degraded("fetching-state")),
+        new Case("critical server-loading s3", t -> t.degraded("loading-data")),
         new Case(
             "warning damage-repaired s1",
             t -> t.server(0).object("Disk").put("RepairedMillis", NOW)),
@@ -389,7 +389,7 @@ class DoctorTest {
   @Test
   void namesTheCauseBeforeTheMissingLeader() {
     leader = "";
-    sick("hung-disk");
+    degraded("hung-disk");
 
     assertThat(run()).isEqualTo(2);
     assertThat(out).containsSubsequence("[disk-hung]", "[no-leader]");
@@ -397,7 +397,7 @@ class DoctorTest {
 
   @Test
   void namesAFailingDiskBeforeTheRepairThatItPrevents() {
-    sick("rewriting-files");
+    degraded("rewriting-files");
     server(2).object("Disk").put("Error", "Input/output error");
 
     assertThat(run()).isEqualTo(2);

@@ -10,8 +10,8 @@ import org.consulkv.dns.message.TokenProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs that this agent's token for DNS left a question unanswered. Anybody can send questions, so
-/// each problem is logged at most once in an interval, and never with a name.
+/// Logs that this agent's token for DNS left a query unanswered. Anybody can send queries, so each
+/// problem is logged at most once in an interval, and never with a name.
 ///
 /// Threading: thread-safe, without locks.
 public final class TokenWarnings {

@@ -15,7 +15,7 @@ public final class DnsLimits {
   public static final int MESSAGE_BYTES = 65_535;
 
   /// Maximum length of a query over UDP.
-  public static final int QUESTION_BYTES = 2048;
+  public static final int QUERY_BYTES = 2048;
 
   /// Size of the receive and the send buffer of each UDP socket.
   public static final int SOCKET_BYTES = 1 << 20;
@@ -33,18 +33,18 @@ public final class DnsLimits {
 
   private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
-  /// Questions that wait for the servers of one datacenter, and those that wait for a recursor, for
+  /// Queries that wait for the servers of one datacenter, and those that wait for a recursor, for
   /// each event loop.
   public static final int RECURSIONS = 1024;
 
-  /// Questions that wait for all other datacenters together, for each event loop.
-  public static final int REMOTE_QUESTIONS = 4 * RECURSIONS;
+  /// Queries that wait for all other datacenters together, for each event loop.
+  public static final int REMOTE_QUERIES = 4 * RECURSIONS;
 
   /// Open TCP connections. A further one replaces one that is idle.
   public static final int CONNECTIONS = 1024;
 
-  /// Unanswered questions of a TCP connection, after which it is not read from any more.
-  public static final int QUESTIONS_PER_CONNECTION = 64;
+  /// Unanswered queries of a TCP connection, after which it is not read from any more.
+  public static final int QUERIES_PER_CONNECTION = 64;
 
   /// Time after which an idle TCP connection is closed.
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);

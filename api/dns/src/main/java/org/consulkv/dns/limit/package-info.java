@@ -1,4 +1,4 @@
-/// The limits on messages, connections, waiting questions and caches.
+/// The limits on messages, connections, waiting queries and caches.
 @NullMarked
 package org.consulkv.dns.limit;
 

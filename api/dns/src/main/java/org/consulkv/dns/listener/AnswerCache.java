@@ -25,7 +25,7 @@ final class AnswerCache {
 
   private final BoundedCache<Key, DnsResponse> answers =
       new BoundedCache<>(DnsLimits::cachedBytes, DnsLimits.CACHED_ANSWERS);
-  private final Key probe = new Key(new byte[DnsLimits.QUESTION_BYTES]);
+  private final Key probe = new Key(new byte[DnsLimits.QUERY_BYTES]);
   private @Nullable Version version;
 
   /// Selects the version of the data that later calls refer to. Empties the cache if it is another
@@ -55,7 +55,7 @@ final class AnswerCache {
 
   void put(byte[] message, boolean tcp, DnsResponse response) {
     int length = message.length - ID_BYTES;
-    if (length > DnsLimits.QUESTION_BYTES || !answers.fits(response.bytes())) {
+    if (length > DnsLimits.QUERY_BYTES || !answers.fits(response.bytes())) {
       return;
     }
 

@@ -55,7 +55,7 @@ public final class DnsListener implements AutoCloseable {
   private final AnswerSource source;
   private final RandomSource randomSource;
   private final Clock clock;
-  private final QuestionHandler.Timer timer;
+  private final QueryHandler.Timer timer;
   private final SocketTransport transport;
   private final MultiThreadIoEventLoopGroup loops;
   private final Map<EventLoop, LoopHandlers> handlersByLoop = new ConcurrentHashMap<>();
@@ -63,19 +63,19 @@ public final class DnsListener implements AutoCloseable {
   private final ConnectionSlots connections = new ConnectionSlots(DnsLimits.CONNECTIONS);
 
   /// The objects that the sockets of one event loop share.
-  private record LoopHandlers(QuestionHandler questions, RandomGenerator random) {}
+  private record LoopHandlers(QueryHandler queries, RandomGenerator random) {}
 
   private DnsListener(
       AnswerSource source,
       RandomSource randomSource,
       Clock clock,
-      QuestionRecorder recorder,
+      QueryRecorder recorder,
       SocketTransport transport,
       int count) {
     this.source = source;
     this.randomSource = randomSource;
     this.clock = clock;
-    timer = new QuestionHandler.Timer(clock, recorder);
+    timer = new QueryHandler.Timer(clock, recorder);
     this.transport = transport;
     loops = transport.loops("dns", count);
   }
@@ -83,14 +83,14 @@ public final class DnsListener implements AutoCloseable {
   /// Starts to listen.
   ///
   /// @param count the number of event loops
-  /// @param recorder receives the duration of each question
+  /// @param recorder receives the duration of each query
   /// @throws IOException if an address cannot be bound; then nothing listens
   public static DnsListener start(
       AnswerSource source,
       List<ListenAddress> addresses,
       RandomSource randomSource,
       Clock clock,
-      QuestionRecorder recorder,
+      QueryRecorder recorder,
       int count)
       throws IOException {
     return start(source, addresses, randomSource, clock, recorder, count, SocketTransport.best());
@@ -101,7 +101,7 @@ public final class DnsListener implements AutoCloseable {
       List<ListenAddress> addresses,
       RandomSource randomSource,
       Clock clock,
-      QuestionRecorder recorder,
+      QueryRecorder recorder,
       int count,
       SocketTransport transport)
       throws IOException {
@@ -180,10 +180,10 @@ public final class DnsListener implements AutoCloseable {
             .option(ChannelOption.SO_RCVBUF, DnsLimits.SOCKET_BYTES)
             .option(ChannelOption.SO_SNDBUF, DnsLimits.SOCKET_BYTES)
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT);
-    int bufferBytes = DnsLimits.QUESTION_BYTES;
+    int bufferBytes = DnsLimits.QUERY_BYTES;
     if (transport == SocketTransport.EPOLL) {
       udp.option(EpollChannelOption.SO_REUSEPORT, shared)
-          .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, DnsLimits.QUESTION_BYTES);
+          .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, DnsLimits.QUERY_BYTES);
       bufferBytes *= DATAGRAMS;
     } else if (shared) {
       udp.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
@@ -224,8 +224,7 @@ public final class DnsListener implements AutoCloseable {
           RandomGenerator random =
               RandomGeneratorFactory.of("L64X128MixRandom")
                   .create(randomSource.below(Long.MAX_VALUE));
-          return new LoopHandlers(
-              new AgentQuestionHandler(source, loop, transport, random), random);
+          return new LoopHandlers(new AgentQueryHandler(source, loop, transport, random), random);
         });
   }
 
@@ -241,7 +240,7 @@ public final class DnsListener implements AutoCloseable {
       LoopHandlers handlers = handlers(channel);
       channel
           .pipeline()
-          .addLast(new UdpHandler(handlers.questions(), handlers.random(), timer, sources));
+          .addLast(new UdpHandler(handlers.queries(), handlers.random(), timer, sources));
     }
   }
 
@@ -265,7 +264,7 @@ public final class DnsListener implements AutoCloseable {
           .addLast(
               new IdleStateHandler(DnsLimits.IDLE_TIMEOUT.toMillis(), 0, 0, TimeUnit.MILLISECONDS),
               new FrameDecoder(DnsLimits.MESSAGE_BYTES, LENGTH_BYTES, MemoryBudget.INPUT),
-              new TcpConnection(handlers.questions(), handlers.random(), timer, slot));
+              new TcpConnection(handlers.queries(), handlers.random(), timer, slot));
     }
   }
 

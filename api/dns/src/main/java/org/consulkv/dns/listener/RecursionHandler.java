@@ -1,7 +1,7 @@
 package org.consulkv.dns.listener;
 
 import org.consulkv.config.api.DnsConfig;
-import org.consulkv.dns.listener.QuestionHandler.Responder;
+import org.consulkv.dns.listener.QueryHandler.Responder;
 import org.consulkv.dns.lookup.Zone;
 import org.consulkv.dns.message.DnsQuery;
 import org.consulkv.dns.message.DnsResponse;
@@ -10,8 +10,8 @@ import org.consulkv.dns.recursion.Recursor;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 
-/// Answers questions about names outside the agent's domains: asks the recursors, or refuses if
-/// none are configured.
+/// Answers queries for names outside the agent's domains: asks the recursors, or refuses if none
+/// are configured.
 ///
 /// Threading: confined to its event loop.
 final class RecursionHandler {

@@ -14,13 +14,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
 
-/// Sends the answers of a wildcard UDP socket from the address to which the question was sent.
-/// Clients drop answers from any other address, and the system would choose one by its routes.
+/// Sends the answers of a wildcard UDP socket from the address to which the query was sent. Clients
+/// drop answers from any other address, and the system would choose one by its routes.
 ///
 /// Java cannot set the source of a datagram, so each address that is asked gets sockets of its own,
-/// which also receive its further questions. The transport reports the destination of a question
-/// only for IPv4 with epoll. Otherwise it is one of the machine's addresses that have no socket
-/// yet.
+/// which also receive its further queries. The transport reports the destination of a query only
+/// for IPv4 with epoll. Otherwise it is one of the machine's addresses that have no socket yet.
 ///
 /// Threading: guarded by its own lock.
 final class SourceSockets {
@@ -66,8 +65,8 @@ final class SourceSockets {
 
   /// Sends and releases an answer.
   ///
-  /// @param wildcard the socket that received the question
-  /// @param asked the destination of the question; the wildcard address if it is not known
+  /// @param wildcard the socket that received the query
+  /// @param asked the destination of the query; the wildcard address if it is not known
   void send(Channel wildcard, InetAddress asked, ByteBuf answer, InetSocketAddress to) {
     List<ChannelFuture> sources =
         asked.isAnyLocalAddress() ? socketsOfNewAddresses(to.getAddress()) : List.of(socket(asked));

@@ -11,29 +11,29 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.random.RandomGenerator;
 import org.consulkv.dns.limit.DnsLimits;
-import org.consulkv.dns.listener.QuestionHandler.Responder;
-import org.consulkv.dns.listener.QuestionHandler.Timer;
+import org.consulkv.dns.listener.QueryHandler.Responder;
+import org.consulkv.dns.listener.QueryHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.connections.ConnectionSlots;
 import org.consulkv.limits.memory.OutputBudget;
 
-/// Receives the questions of a TCP connection. They may be answered in any order.
+/// Receives the queries of a TCP connection. They may be answered in any order.
 ///
 /// Threading: confined to its channel's event loop.
 final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private static final int LENGTH_BYTES = 2;
 
-  private final QuestionHandler questions;
+  private final QueryHandler queries;
   private final RandomGenerator random;
   private final Timer timer;
   private final ConnectionSlots.Slot slot;
   private int unanswered;
 
   TcpConnection(
-      QuestionHandler questions, RandomGenerator random, Timer timer, ConnectionSlots.Slot slot) {
+      QueryHandler queries, RandomGenerator random, Timer timer, ConnectionSlots.Slot slot) {
     this.slot = slot;
-    this.questions = questions;
+    this.queries = queries;
     this.random = random;
     this.timer = timer;
   }
@@ -49,7 +49,7 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     unanswered++;
     slot.use();
     pace(channel);
-    questions.handle(message, sender, true, new Sender(channel, Timer.isReverse(message)));
+    queries.handle(message, sender, true, new Sender(channel, Timer.isReverse(message)));
   }
 
   @Override
@@ -58,11 +58,11 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     context.fireChannelWritabilityChanged();
   }
 
-  /// Reads only while the client accepts its answers, and few questions are unanswered.
+  /// Reads only while the client accepts its answers, and few queries are unanswered.
   private void pace(Channel channel) {
     channel
         .config()
-        .setAutoRead(unanswered < DnsLimits.QUESTIONS_PER_CONNECTION && channel.isWritable());
+        .setAutoRead(unanswered < DnsLimits.QUERIES_PER_CONNECTION && channel.isWritable());
   }
 
   @Override
@@ -77,7 +77,7 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
     var _ = context.close();
   }
 
-  /// Answers one question.
+  /// Answers one query.
   private final class Sender implements Responder {
     private final Channel channel;
     private final boolean reverse;
@@ -133,7 +133,7 @@ final class TcpConnection extends SimpleChannelInboundHandler<ByteBuf> {
       timer.end(since, reverse);
       unanswered--;
       pace(channel);
-      // The questions of one read are all answered, even if the client takes none of the answers.
+      // The queries of one read are all answered, even if the client takes none of the answers.
       if (!channel.isWritable() && !OutputBudget.PROCESS.hasRoom(caller())) {
         out.release();
         ignore();

@@ -8,21 +8,21 @@ import io.netty.channel.socket.DatagramPacket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.random.RandomGenerator;
-import org.consulkv.dns.listener.QuestionHandler.Responder;
-import org.consulkv.dns.listener.QuestionHandler.Timer;
+import org.consulkv.dns.listener.QueryHandler.Responder;
+import org.consulkv.dns.listener.QueryHandler.Timer;
 import org.consulkv.dns.message.DnsResponse;
 import org.consulkv.limits.caller.CallerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Receives questions over UDP.
+/// Receives queries over UDP.
 ///
 /// Threading: confined to its channel's event loop.
 final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
   private static final Logger LOG = LoggerFactory.getLogger("agent.dns");
 
-  private final QuestionHandler questions;
+  private final QueryHandler queries;
   private final RandomGenerator random;
   private final Timer timer;
   private final @Nullable SourceSockets sources;
@@ -30,12 +30,9 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
   /// @param sources null unless the socket is bound to the wildcard address
   UdpHandler(
-      QuestionHandler questions,
-      RandomGenerator random,
-      Timer timer,
-      @Nullable SourceSockets sources) {
+      QueryHandler queries, RandomGenerator random, Timer timer, @Nullable SourceSockets sources) {
     this.sources = sources;
-    this.questions = questions;
+    this.queries = queries;
     this.random = random;
     this.timer = timer;
   }
@@ -44,7 +41,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
   protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
     reading = true;
     InetSocketAddress sender = packet.sender();
-    questions.handle(
+    queries.handle(
         packet.content(),
         sender.getAddress(),
         false,
@@ -66,7 +63,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     LOG.atDebug().addKeyValue("error", cause.toString()).log("UDP error");
   }
 
-  /// Answers one question. The answer is dropped if too many bytes are waiting to be sent.
+  /// Answers one query. The answer is dropped if too many bytes are waiting to be sent.
   private final class Sender implements Responder {
     private final Channel channel;
     private final InetAddress asked;

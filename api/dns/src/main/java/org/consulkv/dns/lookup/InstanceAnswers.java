@@ -28,7 +28,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/// Answers questions about service instances: addresses, or SRV records with ports and weights.
+/// Answers queries for service instances: addresses, or SRV records with ports and weights.
 ///
 /// Threading: confined to one lookup.
 final class InstanceAnswers {
@@ -125,7 +125,7 @@ final class InstanceAnswers {
     return addresses.isEmpty() ? names : addresses;
   }
 
-  /// Services have no TXT records. Like Consul, such a question is answered with addresses.
+  /// Services have no TXT records. Like Consul, such a query is answered with addresses.
   private static boolean takesAddresses(int type) {
     return NodeAnswers.isAddressType(type) || type == Type.TXT;
   }

@@ -14,7 +14,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/// Answers questions about an existing node: its address, and its metadata as TXT records.
+/// Answers queries for an existing node: its address, and its metadata as TXT records.
 final class NodeAnswers {
   private final Zone zone;
   private final AliasResolver aliases;

@@ -41,7 +41,7 @@ sealed interface ParsedName {
   }
 
   /// @param labels in lower case, without the domain
-  /// @param type in questions for SRV records, the label `service` is optional
+  /// @param type in queries for SRV records, the label `service` is optional
   static ParsedName of(List<String> labels, int type) {
     if (labels.isEmpty()) {
       return new Apex();

@@ -15,7 +15,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
-/// Answers questions about the zone itself: its name servers and its SOA record.
+/// Answers queries for the zone itself: its name servers and its SOA record.
 final class ServerAnswers {
   private static final String SERVERS = "consul";
 

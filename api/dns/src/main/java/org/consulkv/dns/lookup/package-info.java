@@ -1,5 +1,4 @@
-/// Turns questions into answers: functions of a state snapshot, without network, clock or
-/// randomness.
+/// Turns queries into answers: functions of a state snapshot, without network, clock or randomness.
 @NullMarked
 package org.consulkv.dns.lookup;
 

@@ -2,8 +2,8 @@ package org.consulkv.dns.message;
 
 import org.xbill.DNS.ExtendedErrorCodeOption;
 
-/// A way in which the agent's token for DNS keeps a question from being answered. It follows from
-/// the token and the kind of the question alone, so it reveals no name of the catalog or a policy.
+/// A way in which the agent's token for DNS keeps a query from being answered. It follows from the
+/// token and the kind of the query alone, so it reveals no name of the catalog or a policy.
 public enum TokenProblem {
   RESTRICTED("DNS token may not read all nodes and services"),
   UNKNOWN("DNS token is unknown or has expired");

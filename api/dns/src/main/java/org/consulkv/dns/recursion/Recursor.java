@@ -48,7 +48,7 @@ public final class Recursor {
   /// @param question the message that the client sent
   /// @param tcp whether to use TCP
   /// @param done receives the response with the client's id, on this loop; empty if no server
-  ///   answered, or too many questions are pending
+  ///   answered, or too many queries are pending
   public void ask(
       CallerId caller,
       DnsConfig config,

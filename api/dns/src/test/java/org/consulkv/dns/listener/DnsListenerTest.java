@@ -170,7 +170,7 @@ class DnsListenerTest {
       var first = CompletableFuture.supplyAsync(() -> other.ask("web.query.consul", Type.A));
       asked.join();
       catalog.node("web1", "10.0.0.2");
-      for (int i = 0; i < 20; i++) { // Each event loop receives some of the questions.
+      for (int i = 0; i < 20; i++) { // Each event loop receives some of the queries.
         assertThat(addresses(other.ask("web1.node.consul", Type.A))).hasSize(1);
       }
       executed.complete(null);

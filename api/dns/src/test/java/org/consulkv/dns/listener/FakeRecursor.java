@@ -19,7 +19,7 @@ final class FakeRecursor implements AutoCloseable {
   private final AtomicInteger asked = new AtomicInteger();
   private final Function<Message, Optional<Message>> behaviour;
 
-  /// @param behaviour returns the answer to a question; empty for no answer
+  /// @param behaviour returns the answer to a query; empty for no answer
   FakeRecursor(Function<Message, Optional<Message>> behaviour) {
     this.behaviour = behaviour;
     try {
@@ -30,7 +30,7 @@ final class FakeRecursor implements AutoCloseable {
     Thread.startVirtualThread(this::run);
   }
 
-  /// Answers every question for an address with the same one.
+  /// Answers every query for an address with the same one.
   static FakeRecursor knowing(String address) {
     return new FakeRecursor(question -> {
       Message answer = response(question);

@@ -42,7 +42,7 @@ class RecursionHandlerTest {
   }
 
   @Test
-  void forwardsQuestionsAboutOtherDomains() {
+  void forwardsQueriesForOtherDomains() {
     try (FakeRecursor upstream = FakeRecursor.knowing("192.0.2.1");
         TestDnsListener listening = asking("", upstream)) {
       Message question = TestDnsListener.message("example.com", Type.A);

@@ -15,7 +15,7 @@ import org.consulkv.rpc.SocketTransport;
 import org.junit.jupiter.api.Test;
 
 class RecursorSharesTest {
-  /// Its event loop never runs, so no question is sent or answered.
+  /// Its event loop never runs, so no query is sent or answered.
   private final Recursor recursor =
       new Recursor(new EmbeddedChannel().eventLoop(), SocketTransport.best(), new Random(1));
 

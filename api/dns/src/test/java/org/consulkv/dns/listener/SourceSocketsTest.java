@@ -57,7 +57,7 @@ class SourceSocketsTest {
   }
 
   @Test
-  void answersAQuestionWithAnUnknownDestinationFromTheNewAddresses() {
+  void answersAQueryWithAnUnknownDestinationFromTheNewAddresses() {
     machine.add(InetAddress.ofLiteral("fd00::1"));
     sources.start();
     machine.add(InetAddress.ofLiteral("fd00::2"));

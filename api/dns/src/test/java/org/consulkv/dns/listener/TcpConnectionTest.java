@@ -34,7 +34,7 @@ class TcpConnectionTest {
           new TcpConnection(
               (_, _, _, responder) -> responder.relay(new byte[DnsLimits.MESSAGE_BYTES]),
               new SplittableRandom(1),
-              new QuestionHandler.Timer(new SystemClock(), (_, _, _) -> {}),
+              new QueryHandler.Timer(new SystemClock(), (_, _, _) -> {}),
               new ConnectionSlots(1).open(CLIENT, () -> {}))) {
         @Override
         protected SocketAddress remoteAddress0() {

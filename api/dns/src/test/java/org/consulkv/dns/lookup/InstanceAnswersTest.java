@@ -163,7 +163,7 @@ class InstanceAnswersTest {
   }
 
   @Test
-  void returnsAddressesForTxtQuestions() {
+  void returnsAddressesForTxtQueries() {
     catalog.node("c", "2001:db8::1").instance("a", "web", 80).instance("c", "web", 80);
 
     assertThat(catalog.ask("web.service.consul", Type.TXT))

@@ -23,8 +23,8 @@ import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
@@ -46,7 +46,7 @@ public final class ForwardedRequestHandler {
   /// Room for the fields that a forwarding agent adds to the head of a request.
   private static final int ORIGIN_BYTES = 8 << 10;
 
-  /// The requests that may be queued on the event loops. Further ones take turns by caller.
+  /// The requests that may be queued on the event loops. Further ones are queued fairly by caller.
   private static final int MAX_QUEUED = 16;
 
   /// So many bytes of a body take about as long as a short request.
@@ -54,7 +54,7 @@ public final class ForwardedRequestHandler {
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private final Turns turns;
+  private final FairQueue fairQueue;
   private final long maxHeadBytes;
   private final Dispatcher api;
   private final Supplier<EventLoop> loops;
@@ -76,8 +76,8 @@ public final class ForwardedRequestHandler {
       Supplier<EventLoop> loops,
       ReadYourWrites readYourWrites,
       Account waiting) {
-    turns =
-        Turns.forWork(
+    fairQueue =
+        FairQueue.forWork(
             MAX_QUEUED, QueueLimits.of(waiting, MAX_WAIT, Overload.of("forwarded requests")));
     this.api = api;
     maxHeadBytes = (long) maxHeaderBytes + ORIGIN_BYTES;
@@ -113,7 +113,7 @@ public final class ForwardedRequestHandler {
       Executor executor = executors.computeIfAbsent(loop, YieldingExecutor::new);
       int bytes = encoded.length();
       AsyncErrors.whenDone(
-          turns.run(
+          fairQueue.run(
               shareOf(request, call),
               1 + bytes / BYTES_PER_SLOT,
               bytes,
@@ -131,7 +131,7 @@ public final class ForwardedRequestHandler {
   /// wait for the other tokens of its agent.
   private CallerId shareOf(ForwardedRequest request, RequestHandler call) {
     CallerId address = request.origin().address(RpcPeer.current());
-    return turns.isBusy() ? call.callerId(address) : address;
+    return fairQueue.isBusy() ? call.callerId(address) : address;
   }
 
   /// Requests of a follower to its leader stay on the event loop of their connection. That saves

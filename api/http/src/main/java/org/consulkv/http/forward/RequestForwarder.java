@@ -13,8 +13,8 @@ import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.RequestOrigin;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Relay;
 import org.consulkv.routing.router.RoutedCall;
@@ -35,7 +35,7 @@ import org.consulkv.server.engine.log.ReplicaStatus;
 public final class RequestForwarder implements Forwarder {
 
   /// Calls share one connection to a server, on which a short one waits for the bodies before it.
-  /// So larger bodies than this take a slot for each such part, and their callers take turns.
+  /// So a larger body takes one slot for each part of this size, with fair queuing by caller.
   private static final int BYTES_PER_SLOT = 16 << 10;
 
   /// One caller gets half of them.
@@ -44,8 +44,8 @@ public final class RequestForwarder implements Forwarder {
   private static final int MAX_WAITING = 4096;
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
-  private final Turns largeBodies =
-      Turns.forHolding(
+  private final FairQueue largeBodies =
+      FairQueue.forHolding(
           BODY_SLOTS, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("large requests")));
   private final Agent agent;
   private final WaitTimes waits;

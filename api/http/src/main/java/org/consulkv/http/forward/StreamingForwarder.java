@@ -16,8 +16,8 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.RequestBudget;
 import org.consulkv.http.route.Route;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.ReadYourWrites;
 import org.consulkv.routing.router.Router;
@@ -27,7 +27,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.Overload;
 
 /// Forwards requests with a long body or response as streams. Each uses its own connection to the
-/// other agent, so their number is limited; further requests wait, and their callers take turns.
+/// other agent, so their number is limited; further requests are queued fairly by caller.
 ///
 /// A client decides how long its upload takes. So uploads do not share the limit of long responses,
 /// nor that of another route, and those that may be denied have one of their own.
@@ -52,9 +52,9 @@ final class StreamingForwarder {
   private final Executor mayBlock;
   private final QueueLimits queue =
       QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("uploads and long responses"));
-  private final Turns responses = Turns.forHolding(MAX_RESPONSES, queue);
-  private final Turns unverifiedUploads = Turns.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
-  private final Map<String, Turns> uploadsByRoute = new ConcurrentHashMap<>();
+  private final FairQueue responses = FairQueue.forHolding(MAX_RESPONSES, queue);
+  private final FairQueue unverifiedUploads = FairQueue.forHolding(MAX_UNVERIFIED_UPLOADS, queue);
+  private final Map<String, FairQueue> uploadsByRoute = new ConcurrentHashMap<>();
 
   StreamingForwarder(Router router, ReadYourWrites readYourWrites, Executor mayBlock) {
     this.readYourWrites = readYourWrites;
@@ -75,15 +75,15 @@ final class StreamingForwarder {
         waiting -> mayBlock.execute(() -> relay(request, place, whole, waiting)));
   }
 
-  private record Waiting(Turns slots, CallerId caller) {}
+  private record Waiting(FairQueue slots, CallerId caller) {}
 
-  private CompletableFuture<Turns> slotsFor(ApiRequest request) {
+  private CompletableFuture<FairQueue> slotsFor(ApiRequest request) {
     if (!request.streamsBody()) {
       return CompletableFuture.completedFuture(responses);
     }
-    Turns uploads =
+    FairQueue uploads =
         uploadsByRoute.computeIfAbsent(
-            request.route().path(), _ -> Turns.forHolding(MAX_UPLOADS, queue));
+            request.route().path(), _ -> FairQueue.forHolding(MAX_UPLOADS, queue));
     return RequestBudget.passesGuard(request)
         .thenApply(passes -> passes ? uploads : unverifiedUploads);
   }
@@ -112,11 +112,11 @@ final class StreamingForwarder {
 
   /// The other agent's response, which is relayed while it arrives.
   private final class StreamedResponse implements Response.LongBody {
-    private final Turns.Slot slot;
+    private final FairQueue.Slot slot;
     private final InputStream in;
     private boolean closed;
 
-    StreamedResponse(Destination place, InputStream whole, Turns.Slot slot) throws IOException {
+    StreamedResponse(Destination place, InputStream whole, FairQueue.Slot slot) throws IOException {
       this.slot = slot;
       try {
         in = router.exchange(place, ApiCalls.API_STREAM.name(), whole);

@@ -15,9 +15,10 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Passes frames to Netty's codec one by one, and applies the rules that [RequestDecoder] applies
-/// to HTTP/1: connections take turns, reading pauses while the client takes no replies, and an
-/// incomplete head counts in the memory budget and has a timeout. A long head is decoded in the
-/// turns of [LongHeads]. Frames of all types count, so no flood of them delays other connections.
+/// to HTTP/1: connections are served round robin, reading pauses while the client takes no replies,
+/// and an incomplete head counts in the memory budget and has a timeout. A long head is decoded in
+/// the turns of [LongHeads]. Frames of all types count, so no flood of them delays other
+/// connections.
 ///
 /// Threading: the channel's event loop.
 final class Http2Input extends ChannelDuplexHandler {

@@ -60,7 +60,7 @@ final class StreamAdmission {
     if (client == null || !limitsClients.getAsBoolean()) {
       ticket.count(true, bytes);
     } else if (budget.tryReserve(
-        address, bytes)) { // limits the questions to servers, which outlive a reset
+        address, bytes)) { // limits the calls to servers, which outlive a reset
       CompletableFuture<Boolean> permitted =
           exchange
               .handler()

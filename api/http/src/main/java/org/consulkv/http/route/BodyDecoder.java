@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.consulkv.http.route.ApiRequest.BodyReader;
 import org.consulkv.limits.memory.Account;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.server.engine.error.Overload;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonReader;
@@ -25,14 +25,14 @@ public final class BodyDecoder {
   private static final int SMALL_DIGITS = 65_536;
 
   private final Executor workers;
-  private final Turns turns;
+  private final FairQueue fairQueue;
 
   /// @param workers with [WorkerThreads#FOR_REQUESTS] threads
   /// @param waiting counts the bodies that wait
   public BodyDecoder(Executor workers, Account waiting) {
     this.workers = workers;
-    turns =
-        Turns.forWork(
+    fairQueue =
+        FairQueue.forWork(
             WorkerThreads.FOR_REQUESTS,
             QueueLimits.of(waiting, MAX_WAIT, Overload.of("large requests")));
   }
@@ -46,7 +46,7 @@ public final class BodyDecoder {
       return;
     }
     CompletableFuture<T> decoded =
-        turns.run(
+        fairQueue.run(
             request.callerId(),
             1,
             body.length,

@@ -67,18 +67,18 @@ class HttpConnectionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 20})
-  void handlesOtherConnectionsBetweenPipelinedRequests(int greedyClients) throws Exception {
+  void handlesOtherConnectionsBetweenPipelinedRequests(int noisyClients) throws Exception {
     int requestsEach = 1000;
     var begun = new CountDownLatch(1);
     var othersAreThere = new CountDownLatch(1);
-    var greedy = new AtomicInteger();
-    var greedyBeforeOther = new AtomicInteger();
+    var noisy = new AtomicInteger();
+    var noisyBeforeOther = new AtomicInteger();
     SocketAddress address =
         serve(
             counting(target -> {
               if (target.equals("/other")) {
-                greedyBeforeOther.set(greedy.get());
-              } else if (greedy.getAndIncrement() == 0) {
+                noisyBeforeOther.set(noisy.get());
+              } else if (noisy.getAndIncrement() == 0) {
                 begun.countDown();
                 awaitQuietly(othersAreThere);
               }
@@ -90,15 +90,15 @@ class HttpConnectionTest {
     List<RawClient> clients = new ArrayList<>();
     clients.add(client(address).send(requests));
     begun.await();
-    for (int i = 1; i < greedyClients; i++) {
+    for (int i = 1; i < noisyClients; i++) {
       clients.add(client(address).send(requests));
     }
     other.get("/other");
     othersAreThere.countDown();
 
     assertThat(other.answer().status()).isEqualTo(200);
-    assertThat(greedyBeforeOther.get())
-        .isLessThanOrEqualTo(2 * greedyClients * HttpLimits.REQUESTS_PER_SLICE);
+    assertThat(noisyBeforeOther.get())
+        .isLessThanOrEqualTo(2 * noisyClients * HttpLimits.REQUESTS_PER_SLICE);
     for (RawClient client : clients) {
       for (int i = 0; i < requestsEach; i++) {
         assertThat(client.answer().status()).isEqualTo(200);

@@ -61,34 +61,34 @@ class LongHeadsTest {
   @ParameterizedTest
   @ValueSource(strings = {"GET /%s HTTP/1.1", "\n\nGET /?%s HTTP/1.1", "GET / HTTP/1.1\r\nX: %s"})
   void handlesAShortRequestBeforeLongHeadsThatArrivedEarlier(String start) throws IOException {
-    List<RawClient> greedy = new ArrayList<>();
+    List<RawClient> noisy = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      greedy.add(connect());
+      noisy.add(connect());
     }
     RawClient other = connect();
     blockTheLoop();
-    for (RawClient client : greedy) {
+    for (RawClient client : noisy) {
       client.send(start.replace("%s", LONG) + "\r\nHost: a\r\n\r\n");
     }
 
     assertOvertakes(other);
-    for (RawClient client : greedy) {
+    for (RawClient client : noisy) {
       assertThat(client.answer().status()).isEqualTo(200);
     }
   }
 
   @Test
   void handlesAShortRequestBeforeLongHeadsOfHttp2() throws IOException {
-    List<RawHttp2Client> greedy = new ArrayList<>();
+    List<RawHttp2Client> noisy = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       var client = new RawHttp2Client(address, 1 << 20);
       clients.add(client);
-      greedy.add(client);
+      noisy.add(client);
       client.sync();
     }
     RawClient other = connect();
     blockTheLoop();
-    for (RawHttp2Client client : greedy) {
+    for (RawHttp2Client client : noisy) {
       var _ = client.get("/" + LONG);
     }
 

@@ -34,7 +34,7 @@ import org.consulkv.gossip.wire.StreamMessage.ProbeAnswer;
 import org.consulkv.gossip.wire.StreamMessage.Refused;
 import org.consulkv.gossip.wire.StreamMessage.State;
 import org.consulkv.gossip.wire.StreamMessage.UserMessage;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.jspecify.annotations.Nullable;

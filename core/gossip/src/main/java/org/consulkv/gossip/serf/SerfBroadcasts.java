@@ -7,8 +7,8 @@ import org.consulkv.gossip.swim.BroadcastQueue;
 import org.consulkv.gossip.swim.Delegate;
 import org.consulkv.gossip.swim.SwimMetrics;
 
-/// Adds Serf's messages to packets: intents, queries and events. They take turns to come first, so
-/// that a backlog of one kind does not hold up the others.
+/// Adds Serf's messages to packets: intents, queries and events. The first place rotates among
+/// them, so that a backlog of one kind does not hold up the others.
 ///
 /// Threading: confined to the gossip loop.
 final class SerfBroadcasts implements Delegate {

@@ -186,7 +186,7 @@ final class MembershipUpdates {
   }
 
   /// Broadcasts an update about another member that was new to this one.
-  private void passOn(SwimMessage.Update update) {
+  private void rebroadcast(SwimMessage.Update update) {
     if (!merging || ++mergedNews <= MAX_BROADCASTS_PER_MERGE) {
       context.broadcast(update);
     }
@@ -231,7 +231,7 @@ final class MembershipUpdates {
     context.count(SwimMetrics.CounterName.ALIVE);
     context.memberList.update(entry, update.node(), update.incarnation());
     entry.setState(NodeState.ALIVE, update.incarnation(), context.nowNanos());
-    passOn(update);
+    rebroadcast(update);
     if (wasGone || !before.address().equals(update.node().address())) {
       context.emit(new Joined(update.node()));
     } else if (!before.equals(update.node())) {
@@ -251,7 +251,7 @@ final class MembershipUpdates {
     } else if (suspicion != null) {
       if (suspicion.confirm(update.from())) {
         scheduleDead(entry, suspicion.endNanos());
-        passOn(update);
+        rebroadcast(update);
       }
     } else if (entry.state() == NodeState.ALIVE) {
       if (context.isSelf(entry)) {
@@ -265,7 +265,7 @@ final class MembershipUpdates {
   private void suspect(Suspect update, MemberEntry entry) {
     Invariant.check(!context.isSelf(entry), "a member suspects itself");
     context.count(SwimMetrics.CounterName.SUSPECT);
-    passOn(update);
+    rebroadcast(update);
     entry.setState(NodeState.SUSPECT, update.incarnation(), context.nowNanos());
     int members = context.memberList.size();
     int expected = context.config.suspicionMult() - 2;
@@ -338,7 +338,7 @@ final class MembershipUpdates {
     if (context.isSelf(entry)) {
       context.broadcast(update, () -> context.emit(new SwimEffect.LeaveBroadcast()));
     } else {
-      passOn(update);
+      rebroadcast(update);
     }
     entry.setState(
         left ? NodeState.LEFT : NodeState.DEAD, update.incarnation(), context.nowNanos());

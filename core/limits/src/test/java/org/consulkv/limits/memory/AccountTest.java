@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class AccountTest {
   private static final long LIMIT = 1 << 20;
   private static final int STEP = 1024;
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId MODEST = CallerId.ofAddress("10.0.0.1");
 
   private final Account account = new Account(LIMIT);
@@ -24,18 +24,18 @@ class AccountTest {
 
   @Test
   void grantsOneCallerMostButNotAll() {
-    assertThat(fill(GREEDY)).isBetween(LIMIT * 8 / 10, LIMIT * 7 / 8);
+    assertThat(fill(NOISY)).isBetween(LIMIT * 8 / 10, LIMIT * 7 / 8);
     assertThat(fill(MODEST)).isGreaterThan(LIMIT / 11);
   }
 
   @Test
   void keepsRefusingTheHeaviestCallerWhileOthersAreServed() {
-    fill(GREEDY);
+    fill(NOISY);
     fill(MODEST);
-    account.release(GREEDY, 16 * STEP);
+    account.release(NOISY, 16 * STEP);
 
-    assertThat(account.heaviest()).contains(GREEDY);
-    assertThat(account.tryReserve(GREEDY, STEP)).isFalse();
+    assertThat(account.heaviest()).contains(NOISY);
+    assertThat(account.tryReserve(NOISY, STEP)).isFalse();
     assertThat(account.tryReserve(MODEST, STEP)).isTrue();
   }
 
@@ -61,14 +61,14 @@ class AccountTest {
 
   @Test
   void grantsAnOversizedReservationOnlyWhileEmptyAndKeepsTheReserve() {
-    assertThat(account.tryReserve(GREEDY, 2 * LIMIT)).isTrue();
+    assertThat(account.tryReserve(NOISY, 2 * LIMIT)).isTrue();
     assertThat(account.tryReserve(MODEST, 2 * LIMIT)).isFalse();
     assertThat(fill(CallerId.SYSTEM)).isEqualTo(LIMIT / 16);
   }
 
   @Test
   void forgetsACallerThatHoldsNothing() {
-    account.release(GREEDY, fill(GREEDY));
+    account.release(NOISY, fill(NOISY));
 
     assertThat(account.heaviest()).isEmpty();
     assertThat(account.usedBytes()).isZero();
@@ -76,7 +76,7 @@ class AccountTest {
 
   @Test
   void detectsAReleaseForAnotherCaller() {
-    fill(GREEDY);
+    fill(NOISY);
 
     assertThatIllegalStateException().isThrownBy(() -> account.release(MODEST, STEP));
   }

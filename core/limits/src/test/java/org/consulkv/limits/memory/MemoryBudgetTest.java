@@ -47,7 +47,7 @@ class MemoryBudgetTest {
   void oneCallerCannotFillItWithReceivedMessages() {
     var input = new MemoryBudget(1_000_000, new SystemClock());
     int granted = 0;
-    while (input.begin(() -> {}).reserve(CallerId.ofToken("greedy"), 50_000)) {
+    while (input.begin(() -> {}).reserve(CallerId.ofToken("noisy"), 50_000)) {
       granted++;
     }
 

@@ -11,7 +11,7 @@ import org.consulkv.ports.Clock;
 import org.junit.jupiter.api.Test;
 
 class OutputBudgetTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private long nowNanos;
   private final OutputBudget budget = new OutputBudget(100, () -> 200, new ManualClock());
@@ -76,9 +76,9 @@ class OutputBudgetTest {
 
   @Test
   void refusesToBuildResponsesBeyondTwiceTheLimitExceptForBystanders() {
-    assertThat(budget.tryCharge(GREEDY, 150)).isPresent();
+    assertThat(budget.tryCharge(NOISY, 150)).isPresent();
 
-    assertThat(budget.tryCharge(GREEDY, 51)).isEmpty();
+    assertThat(budget.tryCharge(NOISY, 51)).isEmpty();
     assertThat(budget.tryCharge(OTHER, 151)).isEmpty();
     assertThat(budget.tryCharge(OTHER, 51)).isPresent();
     assertThat(budget.heldBytes()).isEqualTo(201);
@@ -100,9 +100,9 @@ class OutputBudgetTest {
 
   @Test
   void hasRoomForASecondCallerWhenOneHasFilledIt() {
-    budget.charge(GREEDY, 1, new Shared(new Object(), 220));
+    budget.charge(NOISY, 1, new Shared(new Object(), 220));
 
-    assertThat(budget.hasRoom(GREEDY)).isFalse();
+    assertThat(budget.hasRoom(NOISY)).isFalse();
     assertThat(budget.hasRoom(OTHER)).isTrue();
   }
 
@@ -111,10 +111,10 @@ class OutputBudgetTest {
     waiting(OTHER, "other", 10);
     nowNanos += OutputBudget.STALLED.toNanos();
     for (int i = 0; i < 10; i++) {
-      waiting(GREEDY, "greedy", 100);
+      waiting(NOISY, "noisy", 100);
     }
 
-    assertThat(closed).containsOnly("greedy");
+    assertThat(closed).containsOnly("noisy");
     assertThat(budget.heldBytes()).isLessThanOrEqualTo(300);
   }
 
@@ -132,7 +132,7 @@ class OutputBudgetTest {
   @Test
   void releasesSharedMemoryForTheCallerThatPaidForIt() {
     var body = new Shared(new Object(), 50);
-    Charge first = budget.charge(GREEDY, 1, body);
+    Charge first = budget.charge(NOISY, 1, body);
     Charge second = budget.charge(OTHER, 1, body);
 
     first.end();

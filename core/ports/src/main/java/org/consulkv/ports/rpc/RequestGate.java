@@ -59,7 +59,7 @@ public final class RequestGate {
     diverting = condition;
   }
 
-  /// Whether this server is sick, so that agents should send the requests of their clients to
+  /// Whether this server is degraded, so that agents should send the requests of their clients to
   /// another one. The gate stays open for calls about this server, such as those of `consul
   /// doctor`.
   public boolean isDiverting() {

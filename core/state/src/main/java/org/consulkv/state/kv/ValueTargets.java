@@ -19,7 +19,7 @@ public final class ValueTargets {
   /// lists.
   private static final Pattern TARGET_FIELD = Pattern.compile("\"(HTTP|TCP|GRPC)\":\"");
 
-  /// Starts the id of such a check; other ids are hexadecimal. The target alone does not tell:
+  /// Starts the id of such a check; other ids are hexadecimal. The target alone is ambiguous:
   /// version 1 stored `{value}` literally, and let anybody with `key:write` choose the value.
   static final String ID_MARK = "v";
 

@@ -69,7 +69,7 @@ class KvApplyTest {
     }
   }
 
-  /// One who waits for the next index of a question.
+  /// A client that waits for the next index of a query.
   private final class Reader {
     final Key at;
     final boolean list;

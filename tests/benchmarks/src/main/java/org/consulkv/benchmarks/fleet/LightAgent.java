@@ -32,8 +32,8 @@ import org.consulkv.telemetry.log.LogStream;
 import org.jspecify.annotations.Nullable;
 
 /// A client agent without files, and the applications on its machine: two instances of the service
-/// `web` with TTL checks, a blocking query on a key, and a DNS question about `web` every ten
-/// seconds. A load balancer also has a blocking query on the health of `web`.
+/// `web` with TTL checks, a blocking query on a key, and a DNS query about `web` every ten seconds.
+/// A load balancer also has a blocking query on the health of `web`.
 ///
 /// Threading: thread-safe.
 final class LightAgent implements AutoCloseable {

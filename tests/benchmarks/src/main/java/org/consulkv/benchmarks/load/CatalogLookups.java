@@ -67,8 +67,8 @@ final class CatalogLookups implements AutoCloseable {
     dns.setSoTimeout((int) DNS_TIMEOUT.toMillis());
   }
 
-  /// Returns a line for each kind of lookup. The two servers take turns, so that other work on the
-  /// machine affects them alike.
+  /// Returns a line for each kind of lookup. The two servers are measured alternately, so that
+  /// other work on the machine affects them alike.
   List<String> compareWith(CatalogLookups baseline, Setting setting) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Map.Entry<String, Kind> entry : kinds().entrySet()) {

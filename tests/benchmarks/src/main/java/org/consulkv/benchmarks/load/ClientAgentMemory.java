@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
 /// A client agent that has joined a server and runs a service: its memory when it is idle, and
-/// after forwarded reads, DNS questions and heartbeats of checks.
+/// after forwarded reads, DNS queries and heartbeats of checks.
 final class ClientAgentMemory implements Workload {
   private static final int INSTANCES = 10;
   private static final int CHECKS = 100;

@@ -11,7 +11,7 @@ import org.consulkv.benchmarks.load.Workload.Measurement;
 /// @param loss the median of the rounds; 0.1 if the same work takes a tenth longer than before
 /// @param noise the difference between the highest and the lowest loss, but at least 0.03
 record Comparison(String row, double loss, double noise) {
-  /// A few rounds may agree by chance.
+  /// A few rounds may agree by coincidence.
   private static final double MIN_NOISE = 0.03;
 
   /// Both lists have one result for each round, in the order of the rounds.

@@ -9,7 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import org.consulkv.benchmarks.load.Workload.Measurement;
 
-/// DNS questions over UDP for a service, from 64 sockets with one question in flight each.
+/// DNS queries over UDP for a service, from 64 sockets with one query in flight each.
 record DnsThroughput(int instances, Type type) implements Workload {
   private static final int SOCKETS = 64;
   private static final int RESEND_MILLIS = 200;
@@ -38,7 +38,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
     }
   }
 
-  /// @param server the agent that receives the questions; its CPU time counts
+  /// @param server the agent that receives the queries; its CPU time counts
   Measurement measure(Setting setting, ServerProcess server) throws IOException {
     try (Run run = new Run(server)) {
       setting.turns().run(setting.warmUp(), run::runUntil);
@@ -162,7 +162,7 @@ record DnsThroughput(int instances, Type type) implements Workload {
     }
   }
 
-  /// A question with an EDNS record that allows large responses.
+  /// A query with an EDNS record that allows large responses.
   static ByteBuffer question(Type type) {
     return question(ServiceWorkloads.NAME + ".service.consul", type);
   }

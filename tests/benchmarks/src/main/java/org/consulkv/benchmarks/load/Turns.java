@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
-/// Lets the workloads that are compared take turns. The speed of a shared machine changes by a
+/// Runs the workloads that are compared alternately. The speed of a shared machine changes by a
 /// factor of two within a minute; with short turns, that affects all of them alike.
 ///
 /// Threading: each workload has a thread, and one of them runs at a time.

@@ -33,7 +33,7 @@ public enum Fault {
   LINK_TO_LEADER_CUT,
   /// The leader reaches only one follower, and all followers reach each other.
   LEADER_REACHES_ONE,
-  /// The server that leads at first is cut off and connected in turns.
+  /// The server that leads at first is cut off and connected alternately.
   LEADER_FLAPS,
   FOLLOWER_FLAPS,
   /// The wall clock jumps forward, and back when the fault is healed.

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
 
-/// The requests and DNS questions of the recorded scenarios in `tests/conformance/`. They cover
-/// every route, with bodies of every form.
+/// The requests and DNS queries of the recorded scenarios in `tests/conformance/`. They cover every
+/// route, with bodies of every form.
 ///
 /// @param requests of the HTTP API
 /// @param questions of DNS

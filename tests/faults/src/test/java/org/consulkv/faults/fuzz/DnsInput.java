@@ -18,12 +18,12 @@ final class DnsInput {
 
   private DnsInput() {}
 
-  /// A question that is sent last, to check that the server still answers.
+  /// A query that is sent last, to check that the server still answers.
   static Bytes last() {
     return question(new Question(LAST + ".node.consul", "A"), 1, QUERY, 1).toBytes();
   }
 
-  /// Whether this contains the answer to the last question.
+  /// Whether this contains the answer to the last query.
   static boolean answersLast(String answer) {
     return answer.contains(LAST);
   }

@@ -121,7 +121,7 @@ class HostileInputTest {
   }
 
   @SeededTest(runs = 12)
-  void answersDnsAfterAnyQuestion(Gen gen) {
+  void answersDnsAfterAnyQuery(Gen gen) {
     int port = node.ports().dns();
     List<Bytes> packets = Stream.generate(() -> DnsInput.message(gen, CORPUS)).limit(50).toList();
     List<String> answers =

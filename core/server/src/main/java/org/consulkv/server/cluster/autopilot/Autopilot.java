@@ -277,9 +277,9 @@ public final class Autopilot {
   }
 
   private void observeConditions(Instant now) {
-    Map<String, ConditionReport> sick = conditions.sick();
+    Map<String, ConditionReport> degraded = conditions.degraded();
     observed.forEach((id, server) -> {
-      ConditionReport report = sick.get(id);
+      ConditionReport report = degraded.get(id);
       boolean changed = server.condition(report, now, clock.nanos());
       if (changed && report != null && !id.equals(identity.self())) {
         LOG.atWarn()

@@ -17,7 +17,7 @@ public record ClusterHealth(boolean healthy, int failureTolerance, List<ServerHe
   /// @param host host and port of its server address, such as `10.0.0.1:8300`
   /// @param lastContact time since it heard from the leader; negative if it did not answer
   /// @param stableSince when `healthy` last changed
-  /// @param condition null unless the server reports that it is sick
+  /// @param condition null unless the server reports that it is degraded
   public record ServerHealth(
       String id,
       String name,

@@ -65,7 +65,7 @@ final class ObservedServer {
 
   /// Records the server's own report. Its stabilization time starts again when it recovers.
   ///
-  /// @param report null unless the server is sick
+  /// @param report null unless the server is degraded
   /// @return whether the cause has changed
   boolean condition(@Nullable ConditionReport report, Instant at, long nowNanos) {
     boolean changed = cause(report) != cause(condition);

@@ -28,7 +28,8 @@ final class VoterPlan {
   /// A server in the pool or in the Raft group.
   ///
   /// @param voter false for a read replica
-  /// @param usable whether it answered the last call, is not sick, and belongs to no other cluster
+  /// @param usable whether it answered the last call, is not degraded, and belongs to no other
+  ///   cluster
   /// @param unchanged time since it last started or stopped answering, or its condition changed
   record Candidate(
       String id, String host, Status status, boolean voter, boolean usable, Duration unchanged) {

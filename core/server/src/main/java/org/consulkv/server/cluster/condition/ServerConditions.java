@@ -56,15 +56,15 @@ public record ServerConditions(String self, LogHealth health, UnaryOperator<Stri
   }
 
   /// The servers that are not healthy, by node id.
-  public Map<String, ConditionReport> sick() {
-    Map<String, ConditionReport> sick = new TreeMap<>();
+  public Map<String, ConditionReport> degraded() {
+    Map<String, ConditionReport> degraded = new TreeMap<>();
     all()
         .forEach((id, condition) -> {
           if (!condition.isHealthy()) {
-            sick.put(id, describe(id, condition));
+            degraded.put(id, describe(id, condition));
           }
         });
-    return sick;
+    return degraded;
   }
 
   public ConditionReport describe(String id, ServerCondition condition) {

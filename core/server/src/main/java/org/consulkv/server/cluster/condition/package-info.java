@@ -1,4 +1,4 @@
-/// The conditions of sick and damaged servers, as operators see them.
+/// The conditions of degraded and damaged servers, as operators see them.
 @NullMarked
 package org.consulkv.server.cluster.condition;
 

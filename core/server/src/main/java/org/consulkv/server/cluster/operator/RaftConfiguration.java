@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record RaftConfiguration(List<Server> servers, long index) {
   /// @param node the node's name; `(unknown)` if it is not in the pool
   /// @param address host and port of its server address
-  /// @param condition null unless the server reports that it is sick
+  /// @param condition null unless the server reports that it is degraded
   public record Server(
       String id,
       String node,

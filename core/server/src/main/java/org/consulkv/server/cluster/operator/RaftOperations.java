@@ -177,7 +177,7 @@ public final class RaftOperations {
   RaftConfiguration configuration() {
     LogStatus status = log.get();
     Map<String, ClusterMember> known = known();
-    Map<String, ConditionReport> sick = conditions.sick();
+    Map<String, ConditionReport> degraded = conditions.degraded();
     List<RaftConfiguration.Server> servers =
         status.peers().stream()
             .map(peer -> {
@@ -188,7 +188,7 @@ public final class RaftOperations {
                   host(peer, member),
                   status.leader().filter(peer.id()::equals).isPresent(),
                   peer.voter(),
-                  sick.get(peer.id()));
+                  degraded.get(peer.id()));
             })
             .toList();
     return new RaftConfiguration(servers, status.peersIndex());
@@ -268,11 +268,11 @@ public final class RaftOperations {
       throw new ApiException(
           ErrorKind.REFUSED, "cannot find peer: there is no other server with a vote");
     }
-    ConditionReport sick = conditions.sick().get(id);
-    if (sick != null) {
+    ConditionReport degraded = conditions.degraded().get(id);
+    if (degraded != null) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the server with id \"" + id + "\" is sick: " + ConditionReport.word(sick.cause()));
+          "the server with id \"" + id + "\" is sick: " + ConditionReport.word(degraded.cause()));
     }
     return translated(membership.transferLeadership(id));
   }

@@ -65,7 +65,7 @@ public record Readiness(boolean ready, String description) {
   /// A server that has just started knows only an old commit index, so its own status cannot show
   /// that it is current. A read barrier does.
   ///
-  /// A sick leader stays ready while no other server is healthy. Otherwise load balancers would
+  /// A degraded leader stays ready while no other server is healthy. Otherwise load balancers would
   /// turn a cluster that still answers, or a sole server, into an outage.
   ///
   /// @param readReplica whether the server is configured to have no vote

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.HeapShare;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.RandomSource;
@@ -67,9 +67,10 @@ public final class SnapshotOperations {
   private static final int MAX_WAITING_SAVES = 256;
   private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-  private final Turns saves =
-      Turns.forWork(
-          MAX_SAVES, Turns.QueueLimits.of(MAX_WAITING_SAVES, MAX_WAIT, Overload.of("snapshots")));
+  private final FairQueue saves =
+      FairQueue.forWork(
+          MAX_SAVES,
+          FairQueue.QueueLimits.of(MAX_WAITING_SAVES, MAX_WAIT, Overload.of("snapshots")));
 
   private final ReplicatedLog<Outcome> log;
   private final Store store;

@@ -13,7 +13,7 @@ import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.query.QueryTable;
 import org.consulkv.state.store.Store;
 
-/// Several reads of one state that depend on each other, such as those for a DNS question with
+/// Several reads of one state that depend on each other, such as those for a DNS query with
 /// aliases. The front end decides what to read, and sees only what its caller may read.
 ///
 /// @param lookup a record, if equal blocking queries are to share their evaluation

@@ -30,8 +30,8 @@ public final class RemovalBrake {
   /// by one, and the last ones are overdue by then.
   static final Duration RELEASE_DELAY = Duration.ofMinutes(5);
 
-  /// A hold of instances is reported this long after the last question. Agents ask every 30 s.
-  static final Duration QUESTION_LIFETIME = Duration.ofMinutes(5);
+  /// A hold of instances is reported this long after the last query. Agents ask every 30 s.
+  static final Duration QUERY_LIFETIME = Duration.ofMinutes(5);
 
   private final Clock clock;
   private final Map<Kind, Map<String, Engaged>> engaged = new EnumMap<>(Kind.class);
@@ -78,7 +78,7 @@ public final class RemovalBrake {
     /// Null until a removal is held back.
     private @Nullable Instant heldSince;
 
-    /// The time of [#heldSince]; for instances, that of the last question.
+    /// The time of [#heldSince]; for instances, that of the last query.
     private long timedFromNanos;
 
     Engaged(Group group) {
@@ -176,7 +176,7 @@ public final class RemovalBrake {
   }
 
   private boolean isHolding(Kind kind, Engaged one) {
-    Duration limit = kind == Kind.INSTANCES ? QUESTION_LIFETIME : settings.maxHold();
+    Duration limit = kind == Kind.INSTANCES ? QUERY_LIFETIME : settings.maxHold();
     return clock.nanos() - one.timedFromNanos < limit.toNanos();
   }
 

@@ -9,9 +9,9 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -38,7 +38,7 @@ public final class QueryEvaluator {
   private static final long MAX_ROWS = HeapShare.OUTPUT.bytes() / ROW_BYTES;
 
   /// The memory of a request that waits for its evaluation, without its query and
-  /// [Turns#WAITER_BYTES].
+  /// [FairQueue#WAITER_BYTES].
   private static final int REQUEST_BYTES = 1024;
 
   private static final ScopedValue<RowMeter> ON_EVENT_LOOP = ScopedValue.newInstance();
@@ -46,7 +46,7 @@ public final class QueryEvaluator {
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final Executor workers;
-  private final Turns turns;
+  private final FairQueue fairQueue;
 
   /// A result that accounts for its memory while it is sent.
   public interface Measured {
@@ -65,12 +65,13 @@ public final class QueryEvaluator {
   /// @param waiting counts the requests that wait for their first evaluation
   public QueryEvaluator(Executor workers, Account waiting) {
     this.workers = workers;
-    turns =
-        Turns.forWork(WorkerThreads.FOR_REQUESTS, QueueLimits.of(waiting, MAX_WAIT, new Refusal()));
+    fairQueue =
+        FairQueue.forWork(
+            WorkerThreads.FOR_REQUESTS, QueueLimits.of(waiting, MAX_WAIT, new Refusal()));
   }
 
   /// A full queue has had status 503 since release 1.0.0, which therefore stays.
-  private static final class Refusal implements Turns.Refusal {
+  private static final class Refusal implements FairQueue.Refusal {
     @Override
     public RuntimeException of(boolean heavy) {
       return Overload.of("long queries").of(heavy);
@@ -189,7 +190,7 @@ public final class QueryEvaluator {
   ///
   /// @param queryBytes the memory of the query
   public <T> CompletableFuture<T> supply(CallerId caller, long queryBytes, Supplier<T> evaluation) {
-    return turns.run(
+    return fairQueue.run(
         caller,
         1,
         REQUEST_BYTES + queryBytes,
@@ -198,12 +199,12 @@ public final class QueryEvaluator {
 
   /// Runs an evaluation for waiters that were admitted already.
   void execute(CallerId caller, Runnable evaluation) {
-    turns.executor(caller, task -> onWorker(caller, task)).execute(evaluation);
+    fairQueue.executor(caller, task -> onWorker(caller, task)).execute(evaluation);
   }
 
   private void onWorker(CallerId caller, Runnable evaluation) {
     workers.execute(() -> {
-      OutputBudget.PROCESS.awaitRoom(() -> turns.wouldDelayBystander(caller));
+      OutputBudget.PROCESS.awaitRoom(() -> fairQueue.wouldDelayBystander(caller));
       evaluation.run();
     });
   }

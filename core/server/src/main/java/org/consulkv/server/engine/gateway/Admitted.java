@@ -34,8 +34,8 @@ public final class Admitted {
     return new Admitted(envelope.further().addressedTo(datacenter), caller, history);
   }
 
-  /// The same request after a part of its response has come from this server, so that its reads
-  /// must not be sent to the leader.
+  /// The same request after a part of its response came from this server, so that its reads must
+  /// not be sent to the leader.
   public Admitted stayingHere() {
     return new Admitted(envelope, caller, history.with(History.Event.READ_HERE));
   }

@@ -14,8 +14,8 @@ import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.server.security.acl.AclResolver;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves tokens with this server's state, which may be behind that of the leader. A sick server
-/// asks the others.
+/// Resolves tokens with this server's state, which may be behind that of the leader. A degraded
+/// server asks the others.
 ///
 /// Threading: thread-safe.
 public final class ServerTokens implements TokenSource {
@@ -34,7 +34,7 @@ public final class ServerTokens implements TokenSource {
     /// @throws ApiException if the answer was that the token does not exist
     Optional<ResolvedToken> recent(String secret);
 
-    /// Whether no server has answered the last question, a moment ago.
+    /// Whether no server has answered the last lookup, a moment ago.
     boolean areDown(String secret);
   }
 
@@ -44,7 +44,7 @@ public final class ServerTokens implements TokenSource {
     this.leads = leads;
   }
 
-  /// Sets the source of tokens for the time in which this server is sick.
+  /// Sets the source of tokens for the time in which this server is degraded.
   public void connect(OtherServers servers) {
     others = servers;
   }

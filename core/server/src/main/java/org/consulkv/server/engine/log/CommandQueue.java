@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.Timers;
@@ -18,8 +18,9 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.store.KeyScope;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the commands of callers enter the log in turns (ADR 0640). The log itself is first in,
-/// first out, so it gets only a short window of cheap commands, and one costly command at a time.
+/// Admits commands to the log with fair queuing among their callers (ADR 0640). The log itself is
+/// first in, first out, so it gets only a short window of cheap commands, and one costly command at
+/// a time.
 ///
 /// Threading: thread-safe.
 public final class CommandQueue {
@@ -39,20 +40,20 @@ public final class CommandQueue {
   private final Function<Bytes, CompletableFuture<Outcome>> log;
   private final Clock clock;
   private final Timers timers;
-  private final Turns cheap;
-  private final Turns costly;
+  private final FairQueue cheap;
+  private final FairQueue costly;
 
   /// Held by a command that the store may apply in the background, until it has ended.
-  private final Turns scoped;
+  private final FairQueue scoped;
 
   /// Held while keys are reserved. Commands that depend on them wait here, because in the log they
   /// would delay all later ones. They all proceed before the next reservation.
-  private final Turns dependent;
+  private final FairQueue dependent;
 
   private volatile @Nullable Reservation reserved;
 
   /// The keys of the command that holds [#scoped], and its slot of [#dependent].
-  private record Reservation(KeyScope keys, Turns.Slot slot) {}
+  private record Reservation(KeyScope keys, FairQueue.Slot slot) {}
 
   /// @param memory counts the commands that wait
   public CommandQueue(
@@ -60,11 +61,12 @@ public final class CommandQueue {
     this.log = log;
     this.clock = clock;
     this.timers = timers;
-    cheap = Turns.forWork(WINDOW, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("writes")));
+    cheap =
+        FairQueue.forWork(WINDOW, new QueueLimits(memory, MAX_WAIT, timers, Overload.of("writes")));
     var costlyLimits = new QueueLimits(memory, MAX_WAIT, timers, Overload.of("costly writes"));
-    costly = Turns.forWork(1, costlyLimits);
-    scoped = Turns.forWork(1, costlyLimits);
-    dependent = Turns.forWork(1, costlyLimits);
+    costly = FairQueue.forWork(1, costlyLimits);
+    scoped = FairQueue.forWork(1, costlyLimits);
+    dependent = FairQueue.forWork(1, costlyLimits);
   }
 
   /// Proposes a command in the turn of its caller. The server's own cheap commands do not wait.

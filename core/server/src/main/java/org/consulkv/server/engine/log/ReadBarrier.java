@@ -133,7 +133,9 @@ public final class ReadBarrier implements ReplicaStatus {
   public CompletableFuture<Void> catchUp() {
     return leaderWait.call(
         CallerId.SYSTEM,
-        () -> attempt(isTooSick(), () -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
+        () ->
+            attempt(
+                isTooDegraded(), () -> new LogException(LogException.Reason.NO_LEADER, BEHIND)));
   }
 
   /// Waits for a change that a new leader makes on its own initiative. Completes when the local
@@ -179,7 +181,7 @@ public final class ReadBarrier implements ReplicaStatus {
     return !log.leads() && log.leader().isPresent();
   }
 
-  private boolean isTooSick() {
+  private boolean isTooDegraded() {
     ServerCondition condition = log.health().condition();
     return !condition.hasValidState() || (!condition.isHealthy() && followsLeader());
   }

@@ -6,9 +6,9 @@ public enum Placement {
   AGENT,
   /// The agent that received it, or a server of another datacenter if it names one.
   DATACENTER,
-  /// Any server, also a sick one: the result is about the server that answers.
+  /// Any server, also a degraded one: the result is about the server that answers.
   ANY_SERVER,
-  /// Any server whose state is valid and not far behind. A sick one passes it to the leader.
+  /// Any server whose state is valid and not far behind. A degraded one passes it to the leader.
   HEALTHY_SERVER,
   LEADER
 }

@@ -89,7 +89,7 @@ public final class Caller {
     return new Caller(token, resolver, audit, address);
   }
 
-  /// The identity by which this caller takes turns with others.
+  /// The identity of this caller for fair queuing.
   public CallerId id() {
     CallerId own = token.id();
     return own == null ? origin : own;

@@ -10,11 +10,11 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.state.kv.Key;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of one resource, in the order of their names as bytes. A question is a binary search
-/// and allocates nothing, unless the name is a text with other characters than lowercase ASCII.
+/// The rules of one resource, in the order of their names as bytes. A lookup is a binary search and
+/// allocates nothing, unless the name is a text with other characters than lowercase ASCII.
 ///
-/// If the resource [folds names][Resource#foldsNames], so do rules and questions. Of rules for
-/// different spellings of one name, the one that grants least counts.
+/// If the resource [folds names][Resource#foldsNames], so do rules and permission checks. Of rules
+/// for different spellings of one name, the one that grants least counts.
 ///
 /// Threading: immutable, so thread-safe.
 final class NameRules {

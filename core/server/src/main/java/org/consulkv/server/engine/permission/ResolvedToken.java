@@ -86,7 +86,7 @@ public final class ResolvedToken {
     return accessor;
   }
 
-  /// Null for the anonymous token and an unknown one, which identify nobody.
+  /// Null for the anonymous token and an unknown one, which identify no caller.
   @Nullable CallerId id() {
     return id;
   }

@@ -44,7 +44,7 @@ public enum Resource {
     return word;
   }
 
-  /// Whether rules and questions name one of several; otherwise there is only one.
+  /// Whether rules and permission checks name one of several; otherwise there is only one.
   public boolean isNamed() {
     return named;
   }

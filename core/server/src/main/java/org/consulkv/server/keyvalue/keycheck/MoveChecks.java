@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;

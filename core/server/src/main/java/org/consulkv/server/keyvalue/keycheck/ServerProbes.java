@@ -24,8 +24,8 @@ import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
 import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 
-/// Has the leader run the checks that belong to the servers. A server that fails, is sick or is cut
-/// off loses the leadership, and with it the checks and the right to store their results.
+/// Has the leader run the checks that belong to the servers. A server that fails, is degraded or is
+/// cut off loses the leadership, and with it the checks and the right to store their results.
 ///
 /// Threading: guarded by its own lock. Probers are closed on other threads, because that may block.
 public final class ServerProbes {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -16,8 +16,8 @@ import org.consulkv.state.kv.KvOutcome;
 import org.consulkv.state.kv.SyncCommand;
 import org.consulkv.state.kv.SyncCommand.Edit;
 
-/// Proposes the commands of syncs. Those that need staging take turns, so the state holds the parts
-/// of only one. [KvMaintenance] removes parts whose sync is not [running][#isRunning].
+/// Proposes the commands of syncs. Those that need staging run one at a time, so the state holds
+/// the parts of only one. [KvMaintenance] removes parts whose sync is not [running][#isRunning].
 ///
 /// A sync is staged in parts, which no query reads, and its last command applies them all. One
 /// large command would delay all other writes, and every buffer would have to hold it.
@@ -34,8 +34,8 @@ public final class SyncProposer {
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   private final RandomSource randomSource;
-  private final Turns turns =
-      Turns.forWork(1, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("syncs")));
+  private final FairQueue fairQueue =
+      FairQueue.forWork(1, QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("syncs")));
   private volatile long running = UNSTAGED;
 
   public SyncProposer(RandomSource randomSource) {
@@ -52,14 +52,14 @@ public final class SyncProposer {
     if (parts.size() == 1) {
       return propose(context, sync, UNSTAGED, parts);
     }
-    Turns.Slot turn = turns.await(context.caller().id());
+    FairQueue.Slot slot = fairQueue.await(context.caller().id());
     try {
       long upload = 1 + randomSource.below(Long.MAX_VALUE);
       running = upload;
       return propose(context, sync, upload, parts);
     } finally {
       running = UNSTAGED;
-      turn.close();
+      slot.close();
     }
   }
 

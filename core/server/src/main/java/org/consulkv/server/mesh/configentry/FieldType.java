@@ -37,7 +37,7 @@ sealed interface FieldType {
   }
 
   /// @param sinceMinor all releases of Consul from 1.`sinceMinor` on have the field; 0 if it is as
-  ///   old as the enclosing one. In doubt it is too high, which only refuses an export.
+  ///   old as the enclosing one. If uncertain, it is too high, which only refuses an export.
   record Field(String name, FieldType type, Zero zero, int sinceMinor) {
     /// Marks a field that not even Consul 2.0 is known to have.
     static final int AFTER_1_X = 100;

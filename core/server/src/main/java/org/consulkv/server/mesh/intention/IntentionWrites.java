@@ -270,7 +270,7 @@ public final class IntentionWrites {
     return new ConfigCommand.CompareAndSet(after, before.modifyIndex());
   }
 
-  /// The schema of entries excludes the legacy fields, so that nobody can forge an id through
+  /// The schema of entries excludes the legacy fields, so that no client can forge an id through
   /// `/v1/config`. They are removed for the validation and added again.
   private static ConfigEntry validated(ConfigEntry before, List<Fields> sources) {
     Map<String, Fields> byName = new LinkedHashMap<>();

@@ -6,14 +6,14 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 
-/// A question about the caller's own permissions, as `/v1/internal/acl/authorize` takes it.
+/// A check of the caller's own permissions, as `/v1/internal/acl/authorize` takes it.
 ///
 /// @param segment the name of the resource; empty for resources without names
 /// @param allow the answer
 public record PermissionCheck(String resource, String segment, String access, boolean allow) {
   private static final int MAX_CHECKS = 64;
 
-  /// Answers the questions of one request.
+  /// Evaluates the permission checks of one request.
   ///
   /// @throws ApiException if one is invalid, or there are too many
   public static List<PermissionCheck> answer(Caller caller, List<PermissionCheck> checks) {

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
@@ -44,7 +44,7 @@ public final class AuthMethods {
   /// The slots of the auth methods that have logins in progress.
   private final Map<String, ProviderSlots> providers = new ConcurrentHashMap<>();
 
-  private record ProviderSlots(Turns turns, int logins) {}
+  private record ProviderSlots(FairQueue fairQueue, int logins) {}
 
   private interface ProviderCall<T> {
     T run() throws IOException, LoginException;
@@ -191,22 +191,23 @@ public final class AuthMethods {
   /// the hanging provider of one auth method may occupy the capacity of the others.
   private <T> T askProvider(AuthMethod method, String client, ProviderCall<T> step)
       throws IOException, LoginException {
-    Turns turns = providers.compute(method.name(), (_, slots) -> enter(slots)).turns();
-    try (var _ = turns.await(CallerId.ofAddress(client))) {
+    FairQueue fairQueue = providers.compute(method.name(), (_, slots) -> enter(slots)).fairQueue();
+    try (var _ = fairQueue.await(CallerId.ofAddress(client))) {
       return step.run();
     } finally {
       providers.computeIfPresent(
           method.name(),
-          (_, slots) -> slots.logins() == 1 ? null : new ProviderSlots(turns, slots.logins() - 1));
+          (_, slots) ->
+              slots.logins() == 1 ? null : new ProviderSlots(fairQueue, slots.logins() - 1));
     }
   }
 
   private static ProviderSlots enter(@Nullable ProviderSlots slots) {
     if (slots != null) {
-      return new ProviderSlots(slots.turns(), slots.logins() + 1);
+      return new ProviderSlots(slots.fairQueue(), slots.logins() + 1);
     }
     var limits = QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("logins"));
-    return new ProviderSlots(Turns.forHolding(MAX_PROVIDER_CALLS, limits), 1);
+    return new ProviderSlots(FairQueue.forHolding(MAX_PROVIDER_CALLS, limits), 1);
   }
 
   private static ApiException wrongType(AuthMethod method, String endpoint) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class AutopilotTest {
   private static final Duration STABLE = Duration.ofSeconds(13);
-  private static final ServerCondition SICK =
+  private static final ServerCondition DEGRADED =
       new ServerCondition(ServerCondition.Cause.HUNG_DISK, "for 2s");
 
   private final VirtualTime time = new VirtualTime();
@@ -338,11 +338,11 @@ class AutopilotTest {
   }
 
   @Test
-  void aSickLeaderIsUnhealthyAtOnceAndLowersTheFailureTolerance() {
+  void aDegradedLeaderIsUnhealthyAtOnceAndLowersTheFailureTolerance() {
     servers = new FakeServers("a", "b", "c");
     lead(3, "a", "b", "c");
 
-    conditions.set(SICK);
+    conditions.set(DEGRADED);
     assertThat(pilot.health().servers())
         .extracting(ServerHealth::healthy)
         .containsExactly(false, true, true);
@@ -357,10 +357,10 @@ class AutopilotTest {
   }
 
   @Test
-  void promotesASickServerOnlyAfterItWasHealthyForTheStabilizationTime() {
+  void promotesADegradedServerOnlyAfterItWasHealthyForTheStabilizationTime() {
     servers = new FakeServers("a", "b", "c");
     servers.peers.put("d", new Peer("d", "d:8300", false));
-    conditions.setPeer("d", SICK);
+    conditions.setPeer("d", DEGRADED);
     lead(3, "a", "b", "c", "d");
     time.advance(Duration.ofMinutes(1));
 
@@ -372,19 +372,19 @@ class AutopilotTest {
   }
 
   @Test
-  void transfersLeadershipToNoSickServer() {
+  void transfersLeadershipToNoDegradedServer() {
     servers = new FakeServers("a", "b", "c", "d");
     pool.put(FakeClusterMembers.server("a", 0, false));
-    conditions.setPeer("b", SICK);
+    conditions.setPeer("b", DEGRADED);
     lead(3, "b", "c", "d");
 
     assertThat(servers.changes).startsWith("^c");
   }
 
   @Test
-  void aSickServerReplacesNoFailedOne() {
+  void aDegradedServerReplacesNoFailedOne() {
     servers = new FakeServers("a", "b", "c", "d");
-    conditions.setPeer("d", SICK);
+    conditions.setPeer("d", DEGRADED);
     lead(3, "a", "b", "c", "d");
     fails("c");
     time.advance(Duration.ofMinutes(1));
@@ -393,9 +393,9 @@ class AutopilotTest {
   }
 
   @Test
-  void keepsAServerThatLeftIfTheMajorityWouldNeedASickOne() {
+  void keepsAServerThatLeftIfTheMajorityWouldNeedADegradedOne() {
     servers = new FakeServers("a", "b", "c");
-    conditions.setPeer("b", SICK);
+    conditions.setPeer("b", DEGRADED);
     lead(3, "a", "b", "c");
     pool.is("c", Status.LEFT);
     time.advance(Duration.ofMinutes(1));

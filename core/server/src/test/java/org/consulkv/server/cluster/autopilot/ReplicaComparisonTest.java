@@ -99,7 +99,7 @@ class ReplicaComparisonTest {
   }
 
   @Test
-  void forgetsADifferenceOnceItIsMended() {
+  void forgetsADifferenceOnceItIsRepaired() {
     put(leader, "1");
     put(follower, "other");
     compare();

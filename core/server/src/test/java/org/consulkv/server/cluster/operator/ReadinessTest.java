@@ -46,7 +46,7 @@ class ReadinessTest {
     "leader, FULL_DISK, FULL_DISK, true",
     "leader, DIVERGED_STATE, FULL_DISK, false"
   })
-  void aSickServerIsReadyOnlyAsTheLeaderOfSickServers(
+  void aDegradedServerIsReadyOnlyAsTheLeaderOfDegradedServers(
       String id, Cause own, Cause other, boolean ready) {
     barrier.complete(null);
     health.set(new ServerCondition(own, "/private/path"));
@@ -58,7 +58,7 @@ class ReadinessTest {
   }
 
   @Test
-  void aSickSoleServerThatCannotReadIsNotReady() {
+  void aDegradedSoleServerThatCannotReadIsNotReady() {
     health.set(new ServerCondition(Cause.STUCK_APPLY, ""));
     barrier.completeExceptionally(new IllegalStateException("timed out"));
 

@@ -197,11 +197,11 @@ class SnapshotOperationsTest {
     var first = new CompletableFuture<Boolean>();
     var others = new CompletableFuture<Boolean>();
     try {
-      List<CompletableFuture<?>> greedy = new ArrayList<>(List.of(saveAfter(first, "10.0.0.1")));
+      List<CompletableFuture<?>> noisy = new ArrayList<>(List.of(saveAfter(first, "10.0.0.1")));
       for (int i = 0; i < 300; i++) {
-        greedy.add(saveAfter(others, "10.0.0.1"));
+        noisy.add(saveAfter(others, "10.0.0.1"));
       }
-      assertThat(greedy.getLast())
+      assertThat(noisy.getLast())
           .failsWithin(Duration.ZERO)
           .withThrowableThat()
           .withMessageContaining("too many snapshots of this caller");

@@ -89,7 +89,7 @@ class RemovalBrakeTest {
       assertThat(brake.holds(INSTANCES)).hasSize(1);
     }
 
-    time.advance(RemovalBrake.QUESTION_LIFETIME);
+    time.advance(RemovalBrake.QUERY_LIFETIME);
     assertThat(brake.holds(INSTANCES)).isEmpty();
 
     assertThat(brake.holdBack(INSTANCES, "web")).isTrue();

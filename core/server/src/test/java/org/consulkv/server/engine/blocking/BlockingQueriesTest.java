@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockingQueriesTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private final TestServer node = new TestServer();
   private final BlockingQueries queries = node.server.blockingQueries();
@@ -59,7 +59,7 @@ class BlockingQueriesTest {
   @Test
   void returnsTheSlotsOfEachCaller() {
     node.put("a", "1");
-    for (CallerId caller : List.of(GREEDY, GREEDY, OTHER, GREEDY, OTHER, OTHER)) {
+    for (CallerId caller : List.of(NOISY, NOISY, OTHER, NOISY, OTHER, OTHER)) {
       queries.ask(Get.of("a"), indexOf("a"), new RecordingWaiter<>(loop, caller));
     }
     node.put("a", "2");
@@ -230,13 +230,13 @@ class BlockingQueriesTest {
     var few =
         new BlockingQueries(
             node.store::snapshot, new VirtualTime(), Runnable::run, 80, new Account(1_000_000));
-    var greedy = new RecordingWaiter<Optional<KvEntry>>(loop, GREEDY);
+    var noisy = new RecordingWaiter<Optional<KvEntry>>(loop, NOISY);
     var other = new RecordingWaiter<Optional<KvEntry>>(loop, OTHER);
     node.put("a", "1");
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 100; i++) {
-                few.ask(Get.of("k" + i), queryBytes, 1000, greedy);
+                few.ask(Get.of("k" + i), queryBytes, 1000, noisy);
               }
             })
         .hasMessageContaining("Too many");

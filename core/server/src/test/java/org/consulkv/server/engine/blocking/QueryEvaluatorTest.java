@@ -130,7 +130,7 @@ class QueryEvaluatorTest {
     var order = new AtomicInteger();
     var flood =
         IntStream.range(0, 100)
-            .mapToObj(_ -> evaluator.supply(CallerId.ofToken("greedy"), 0, order::incrementAndGet))
+            .mapToObj(_ -> evaluator.supply(CallerId.ofToken("noisy"), 0, order::incrementAndGet))
             .toList();
     var other = evaluator.supply(CallerId.ofToken("modest"), 0, order::incrementAndGet);
     otherThread.run();

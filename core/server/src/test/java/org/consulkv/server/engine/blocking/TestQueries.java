@@ -9,7 +9,7 @@ import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvQueries;
 import org.consulkv.state.radix.WatchSet;
 
-/// Questions as a listener asks them.
+/// Queries as a listener asks them.
 final class TestQueries {
   private TestQueries() {}
 

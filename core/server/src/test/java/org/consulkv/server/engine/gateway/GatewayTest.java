@@ -400,7 +400,7 @@ class GatewayTest {
   }
 
   @Test
-  void runsNoOperationOfTheLeaderOnASickServerThatHasFailedToReachIt() {
+  void runsNoOperationOfTheLeaderOnADegradedServerThatHasFailedToReachIt() {
     var forward = new Destinations();
     node.log.follow(Duration.ZERO);
     node.log.nameLeader("other");

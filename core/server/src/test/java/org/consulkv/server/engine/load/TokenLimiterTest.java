@@ -58,41 +58,41 @@ class TokenLimiterTest {
 
   private final TestServer node = new TestServer();
   private final TokenLimiter limiter = new TokenLimiter(node.store::snapshot, node.time);
-  private final Caller greedy = caller(1);
+  private final Caller noisy = caller(1);
   private final Caller other = caller(2);
 
   @Test
   void admitsTheRateOfALimitedTokenAndAllRequestsOfOthers() {
-    limit(greedy, 10);
-    assertThat(admitted(greedy)).isEqualTo(10);
+    limit(noisy, 10);
+    assertThat(admitted(noisy)).isEqualTo(10);
     assertThat(admitted(other)).isEqualTo(100);
 
     node.time.advance(Duration.ofMillis(550));
-    assertThat(admitted(greedy)).isEqualTo(5);
+    assertThat(admitted(noisy)).isEqualTo(5);
   }
 
   @Test
   void followsChangesOfOneLimitWithoutRefillingOthers() {
-    limit(greedy, 10);
-    assertThat(admitted(greedy)).isEqualTo(10);
+    limit(noisy, 10);
+    assertThat(admitted(noisy)).isEqualTo(10);
 
     limit(other, 3);
-    assertThat(admitted(greedy)).isZero();
-    limit(greedy, 20);
-    assertThat(admitted(greedy)).isEqualTo(20);
-    assertThat(node.run(new LoadOperations.DeleteLimit(greedy.accessor())))
+    assertThat(admitted(noisy)).isZero();
+    limit(noisy, 20);
+    assertThat(admitted(noisy)).isEqualTo(20);
+    assertThat(node.run(new LoadOperations.DeleteLimit(noisy.accessor())))
         .isCompletedWithValue(true);
-    assertThat(admitted(greedy)).isEqualTo(100);
+    assertThat(admitted(noisy)).isEqualTo(100);
   }
 
   @Test
   void needsTheNewVersionOfTheStateOnlyToStoreALimit() {
-    assertThat(node.run(new LoadOperations.DeleteLimit(greedy.accessor())))
+    assertThat(node.run(new LoadOperations.DeleteLimit(noisy.accessor())))
         .isCompletedWithValue(false);
     assertThatThrownBy(
             () -> node.run(new LoadOperations.SetLimit(new UUID(9, 9).toString(), 1)).join())
         .hasMessageContainingAll("stores no token", "without access control");
-    assertThat(node.run(new LoadOperations.SetLimit(greedy.accessor(), 1)))
+    assertThat(node.run(new LoadOperations.SetLimit(noisy.accessor(), 1)))
         .as("no server reports its release")
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
@@ -101,11 +101,11 @@ class TokenLimiterTest {
 
   @Test
   void usesNothingOfTheLimitForAFurtherStepOfARequest() {
-    limit(greedy, 1);
+    limit(noisy, 1);
 
-    assertThat(read(Envelope.of(greedy, Runnable::run).countedElsewhere())).isCompleted();
-    assertThat(read(Envelope.of(greedy, Runnable::run))).succeedsWithin(Duration.ZERO);
-    assertThat(read(Envelope.of(greedy, Runnable::run))).isCompletedExceptionally();
+    assertThat(read(Envelope.of(noisy, Runnable::run).countedElsewhere())).isCompleted();
+    assertThat(read(Envelope.of(noisy, Runnable::run))).succeedsWithin(Duration.ZERO);
+    assertThat(read(Envelope.of(noisy, Runnable::run))).isCompletedExceptionally();
   }
 
   private CompletableFuture<?> read(Envelope envelope) {
@@ -117,7 +117,7 @@ class TokenLimiterTest {
     var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
     var register =
         new Register(web, false, Optional.of(Service.of("web", "s", "s", 80)), List.of());
-    limit(greedy, 1);
+    limit(noisy, 1);
     assertThat(change(register, false)).isCompleted();
     assertThat(change(register, false).exceptionNow()).hasMessageContaining("rate limit exceeded");
 
@@ -129,7 +129,7 @@ class TokenLimiterTest {
   @Test
   void limitsTheSyncOfAnAgentToTheReserve() {
     var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
-    limit(greedy, 1);
+    limit(noisy, 1);
 
     long entries =
         entriesOf(i -> {
@@ -143,7 +143,7 @@ class TokenLimiterTest {
   @Test
   void leavesOutTheNotesOfHeartbeatsBeyondTheLimit() {
     putKey(TTL);
-    limit(greedy, 1);
+    limit(noisy, 1);
 
     long entries = entriesOf(i -> assertThat(heartbeat("passing", "note " + i)).isCompleted());
 
@@ -153,7 +153,7 @@ class TokenLimiterTest {
   @Test
   void limitsHeartbeatsThatChangeTheStatus() {
     putKey(TTL);
-    limit(greedy, 1);
+    limit(noisy, 1);
 
     assertThat(entriesOf(i -> heartbeat(i % 2 == 0 ? "warning" : "passing", "").isDone()))
         .isEqualTo(RESERVE);
@@ -164,7 +164,7 @@ class TokenLimiterTest {
   @Test
   void limitsTheResultsOfProbes() {
     putKey(Duration.ZERO);
-    limit(greedy, 1);
+    limit(noisy, 1);
     String id =
         node.store.snapshot().first(BindingTables.ID, KEY, WatchSet.NONE).orElseThrow().ownId();
 
@@ -180,7 +180,7 @@ class TokenLimiterTest {
   @Test
   void limitsRenewalsButNotThoseThatAKeyNeeds() {
     putKey(TTL);
-    limit(greedy, 1);
+    limit(noisy, 1);
     var missing = new KvWrites.Renew(Key.of("missing"), TTL);
 
     assertThat(entriesOf(_ -> run(missing).isDone())).isEqualTo(RESERVE);
@@ -190,11 +190,11 @@ class TokenLimiterTest {
 
   @Test
   void limitsTheFreeRenewalsOfManyKeys() {
-    limit(greedy, 1);
+    limit(noisy, 1);
 
     long free =
         IntStream.range(0, 1_000)
-            .takeWhile(i -> limiter.admitRenewal(greedy, Key.of("k" + i), TTL).isZero())
+            .takeWhile(i -> limiter.admitRenewal(noisy, Key.of("k" + i), TTL).isZero())
             .count();
 
     assertThat(free).isEqualTo(10L * RESERVE + RESERVE);
@@ -202,12 +202,12 @@ class TokenLimiterTest {
 
   @Test
   void renewsNoLongKeyForFree() {
-    limit(greedy, 1);
+    limit(noisy, 1);
 
     long admitted =
         IntStream.range(0, 50)
             .takeWhile(
-                i -> limiter.admitRenewal(greedy, Key.of("k".repeat(2_000) + i), TTL).isZero())
+                i -> limiter.admitRenewal(noisy, Key.of("k".repeat(2_000) + i), TTL).isZero())
             .count();
 
     assertThat(admitted).isEqualTo(RESERVE);
@@ -215,13 +215,13 @@ class TokenLimiterTest {
 
   @Test
   void limitsTheFreeRenewalsOfAShortTtl() {
-    limit(greedy, 1);
+    limit(noisy, 1);
 
     long free =
         IntStream.range(0, 50)
             .takeWhile(_ -> {
               node.time.advance(Duration.ofMillis(10));
-              return limiter.admitRenewal(greedy, KEY, Duration.ofMillis(20)).isZero();
+              return limiter.admitRenewal(noisy, KEY, Duration.ofMillis(20)).isZero();
             })
             .count();
 
@@ -231,7 +231,7 @@ class TokenLimiterTest {
   @Test
   void delaysARenewalThatExceedsTheReserve() {
     putKey(TTL);
-    limit(greedy, 1);
+    limit(noisy, 1);
     var renew = new KvWrites.Renew(KEY, Duration.ZERO);
     for (int i = 0; i <= RESERVE; i++) {
       assertThat(run(renew)).isCompleted();
@@ -268,19 +268,19 @@ class TokenLimiterTest {
   }
 
   private <R> CompletableFuture<R> run(Action<R> action) {
-    return node.server.gateway().execute(Envelope.of(greedy, Runnable::run), action);
+    return node.server.gateway().execute(Envelope.of(noisy, Runnable::run), action);
   }
 
   private CompletableFuture<Void> change(CatalogCommand command, boolean automatic) {
     return node.server
         .gateway()
-        .execute(Envelope.of(greedy, Runnable::run), new CatalogWrites.Change(command, automatic));
+        .execute(Envelope.of(noisy, Runnable::run), new CatalogWrites.Change(command, automatic));
   }
 
   private CompletableFuture<?> read(Read<?> read) {
     return node.server
         .gateway()
-        .read(Envelope.of(greedy, Runnable::run), read, QueryOptions.DEFAULT);
+        .read(Envelope.of(noisy, Runnable::run), read, QueryOptions.DEFAULT);
   }
 
   private void limit(Caller caller, int rate) {

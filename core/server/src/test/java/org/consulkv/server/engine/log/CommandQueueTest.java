@@ -20,7 +20,7 @@ import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId MODEST = CallerId.ofToken("modest");
   private static final Outcome DONE = new Outcome.Failed("");
 
@@ -46,7 +46,7 @@ class CommandQueueTest {
 
   @Test
   void aWriteWaitsForOneOfAHundredRollbacks() {
-    var _ = propose(100, GREEDY, CommandCost.COSTLY, "rollback");
+    var _ = propose(100, NOISY, CommandCost.COSTLY, "rollback");
     var _ = propose(1, MODEST, CommandCost.COSTLY, "tree");
     var _ = propose(1, MODEST, 1, "put");
     outcomes.getFirst().complete(DONE);
@@ -55,20 +55,20 @@ class CommandQueueTest {
 
   @Test
   void aLargeSyncDoesNotWaitForTheBacklogOfAnotherCallerThatSyncs() {
-    var _ = propose(100, GREEDY, CommandCost.COSTLY, "entry");
-    proposeLargeSync(GREEDY);
+    var _ = propose(100, NOISY, CommandCost.COSTLY, "entry");
+    proposeLargeSync(NOISY);
     proposeLargeSync(MODEST);
     for (int i = 0; i < 3; i++) {
       outcomes.getLast().complete(DONE);
     }
 
-    assertThat(log).containsExactly("entry", "entry", "greedy", "modest");
+    assertThat(log).containsExactly("entry", "entry", "noisy", "modest");
   }
 
   @Test
   void aCostlyWriteWaitsForOneCommandOfACallerThatAlsoSyncs() {
-    var _ = propose(100, GREEDY, CommandCost.COSTLY, "entry");
-    proposeLargeSync(GREEDY);
+    var _ = propose(100, NOISY, CommandCost.COSTLY, "entry");
+    proposeLargeSync(NOISY);
     var _ = propose(1, MODEST, CommandCost.COSTLY, "tree");
 
     outcomes.getFirst().complete(DONE);
@@ -78,30 +78,30 @@ class CommandQueueTest {
 
   @Test
   void allWritesToReservedKeysEnterTheLogBeforeTheNextLargeSync() {
-    proposeLargeSync(GREEDY);
-    proposeLargeSync(GREEDY);
-    var _ = propose(3, MODEST, 1, "greedy/a");
-    assertThat(log).containsExactly("greedy");
+    proposeLargeSync(NOISY);
+    proposeLargeSync(NOISY);
+    var _ = propose(3, MODEST, 1, "noisy/a");
+    assertThat(log).containsExactly("noisy");
 
     outcomes.getFirst().complete(DONE);
 
-    assertThat(log).containsExactly("greedy", "greedy/a", "greedy/a", "greedy/a", "greedy");
+    assertThat(log).containsExactly("noisy", "noisy/a", "noisy/a", "noisy/a", "noisy");
   }
 
   @Test
   void aWriteWhoseKeysAreReservedWhileItWaitsLetsOthersPass() {
-    var _ = propose(CommandQueue.WINDOW, GREEDY, 1, "flood");
-    var write = propose(1, GREEDY, 1, "greedy/a").getFirst();
-    proposeLargeSync(GREEDY);
+    var _ = propose(CommandQueue.WINDOW, NOISY, 1, "flood");
+    var write = propose(1, NOISY, 1, "noisy/a").getFirst();
+    proposeLargeSync(NOISY);
     CompletableFuture<Outcome> sync = outcomes.getLast();
     outcomes.getFirst().complete(DONE);
     var _ = propose(1, MODEST, 1, "put");
-    assertThat(log).endsWith("flood", "greedy", "put");
+    assertThat(log).endsWith("flood", "noisy", "put");
 
     outcomes.getLast().complete(DONE);
     sync.complete(DONE);
     outcomes.getLast().complete(DONE);
-    assertThat(log).endsWith("put", "greedy/a");
+    assertThat(log).endsWith("put", "noisy/a");
     assertThat(write).isCompletedWithValue(DONE);
   }
 
@@ -112,31 +112,31 @@ class CommandQueueTest {
         action -> {
           var _ = background.thenAccept(action);
         };
-    proposeLargeSync(GREEDY);
+    proposeLargeSync(NOISY);
     outcomes.getFirst().complete(pending);
-    var write = propose(1, MODEST, CommandCost.COSTLY, "greedy/tree").getFirst();
-    proposeLargeSync(GREEDY);
+    var write = propose(1, MODEST, CommandCost.COSTLY, "noisy/tree").getFirst();
+    proposeLargeSync(NOISY);
     var _ = propose(1, MODEST, CommandCost.COSTLY, "other");
     outcomes.getLast().complete(DONE);
-    assertThat(log).containsExactly("greedy", "other");
+    assertThat(log).containsExactly("noisy", "other");
 
     background.complete(DONE);
-    assertThat(log).containsExactly("greedy", "other", "greedy/tree");
+    assertThat(log).containsExactly("noisy", "other", "noisy/tree");
 
     outcomes.getLast().complete(DONE);
     assertThat(write).isCompletedWithValue(DONE);
-    assertThat(log).containsExactly("greedy", "other", "greedy/tree", "greedy");
+    assertThat(log).containsExactly("noisy", "other", "noisy/tree", "noisy");
   }
 
   @Test
   void freesTheKeysOfALargeSyncThatHasFailed() {
-    proposeLargeSync(GREEDY);
-    var _ = propose(1, MODEST, 1, "greedy/cheap");
+    proposeLargeSync(NOISY);
+    var _ = propose(1, MODEST, 1, "noisy/cheap");
 
     outcomes.getFirst().completeExceptionally(new IllegalStateException("no leader"));
-    var _ = propose(1, MODEST, CommandCost.COSTLY, "greedy/costly");
+    var _ = propose(1, MODEST, CommandCost.COSTLY, "noisy/costly");
 
-    assertThat(log).containsExactly("greedy", "greedy/cheap", "greedy/costly");
+    assertThat(log).containsExactly("noisy", "noisy/cheap", "noisy/costly");
   }
 
   private void proposeLargeSync(CallerId caller) {
@@ -146,7 +146,7 @@ class CommandQueueTest {
 
   @Test
   void pausesAfterACommandThatTookLongButAnswersAtOnce() {
-    var rollbacks = propose(2, GREEDY, CommandCost.COSTLY, "rollback");
+    var rollbacks = propose(2, NOISY, CommandCost.COSTLY, "rollback");
     time.advance(Duration.ofMillis(400));
     outcomes.getFirst().complete(DONE);
     assertThat(rollbacks.getFirst()).isCompleted();
@@ -157,7 +157,7 @@ class CommandQueueTest {
 
   @Test
   void continuesAfterACostlyCommandHasFailed() {
-    var rollbacks = propose(2, GREEDY, CommandCost.COSTLY, "rollback");
+    var rollbacks = propose(2, NOISY, CommandCost.COSTLY, "rollback");
     outcomes.getFirst().completeExceptionally(new IllegalStateException("no leader"));
     assertThat(rollbacks.getFirst()).isCompletedExceptionally();
     assertThat(log).hasSize(2);
@@ -165,7 +165,7 @@ class CommandQueueTest {
 
   @Test
   void aFloodOfCheapWritesIsRefusedWhileOthersAndTheServerGoOn() {
-    var flood = propose(2 * CommandQueue.WINDOW, GREEDY, 1, "flood");
+    var flood = propose(2 * CommandQueue.WINDOW, NOISY, 1, "flood");
     assertThat(LogErrors.translate(flood.getLast().exceptionNow()).kind())
         .isEqualTo(ErrorKind.TOO_MANY_REQUESTS);
     var _ = propose(1, MODEST, 1, "put");

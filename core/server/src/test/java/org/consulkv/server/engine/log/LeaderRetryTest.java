@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LeaderRetryTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private static final Duration LIMIT = Duration.ofSeconds(7);
 
@@ -26,7 +26,7 @@ class LeaderRetryTest {
 
   @Test
   void succeedsWhenALeaderIsElectedInTime() {
-    CompletableFuture<String> answer = hold.call(GREEDY, this::attempt);
+    CompletableFuture<String> answer = hold.call(NOISY, this::attempt);
     time.advance(Duration.ofSeconds(6));
     assertThat(answer).isNotDone();
     refusal = null;
@@ -37,7 +37,7 @@ class LeaderRetryTest {
 
   @Test
   void failsAfterTheHoldTimeout() {
-    CompletableFuture<String> answer = hold.call(GREEDY, this::attempt);
+    CompletableFuture<String> answer = hold.call(NOISY, this::attempt);
     time.advance(LIMIT);
     assertThat(answer)
         .failsWithin(Duration.ZERO)
@@ -53,7 +53,7 @@ class LeaderRetryTest {
     int requests = 500;
     var crowded = new LeaderRetry(time, time, new SeededRandomSource(1), LIMIT, requests);
     for (int i = 0; i < requests; i++) {
-      var _ = crowded.call(GREEDY, this::attempt);
+      var _ = crowded.call(NOISY, this::attempt);
     }
 
     time.advance(LIMIT);
@@ -63,22 +63,22 @@ class LeaderRetryTest {
 
   @Test
   void failsImmediatelyWhenTooManyRequestsWait() {
-    CompletableFuture<String> first = hold.call(GREEDY, this::attempt);
-    CompletableFuture<String> second = hold.call(GREEDY, this::attempt);
-    CompletableFuture<String> third = hold.call(GREEDY, this::attempt);
+    CompletableFuture<String> first = hold.call(NOISY, this::attempt);
+    CompletableFuture<String> second = hold.call(NOISY, this::attempt);
+    CompletableFuture<String> third = hold.call(NOISY, this::attempt);
     assertThat(first).isNotDone();
     assertThat(second).isNotDone();
     assertThat(third).isCompletedExceptionally();
     refusal = null;
     time.advance(LIMIT);
     refusal = Reason.NO_LEADER;
-    assertThat(hold.call(GREEDY, this::attempt)).isNotDone();
+    assertThat(hold.call(NOISY, this::attempt)).isNotDone();
   }
 
   @Test
   void doesNotRetryACallThatMayHaveSucceeded() {
     refusal = Reason.UNKNOWN;
-    CompletableFuture<String> answer = hold.call(GREEDY, this::attempt);
+    CompletableFuture<String> answer = hold.call(NOISY, this::attempt);
     assertThat(answer).isCompletedExceptionally();
     time.advance(LIMIT);
     assertThat(attempts).isEqualTo(1);
@@ -87,7 +87,7 @@ class LeaderRetryTest {
   @Test
   void staysOnTheCallersThreadWhenThereIsNothingToWaitFor() {
     refusal = null;
-    assertThat(hold.call(GREEDY, this::attempt)).isCompletedWithValue("done");
+    assertThat(hold.call(NOISY, this::attempt)).isCompletedWithValue("done");
     assertThat(time.pending()).isZero();
   }
 
@@ -101,7 +101,7 @@ class LeaderRetryTest {
   @Test
   void holdsTheRequestOfASecondCallerWhenOneHasTakenAllItCan() {
     var shared = new LeaderRetry(time, time, new SeededRandomSource(1), LIMIT, 80);
-    assertThat(IntStream.range(0, 100).filter(_ -> !shared.call(GREEDY, this::attempt).isDone()))
+    assertThat(IntStream.range(0, 100).filter(_ -> !shared.call(NOISY, this::attempt).isDone()))
         .hasSize(70);
 
     CompletableFuture<String> other = shared.call(OTHER, this::attempt);

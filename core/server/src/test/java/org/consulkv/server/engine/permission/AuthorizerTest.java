@@ -119,7 +119,7 @@ class AuthorizerTest {
   }
 
   @Test
-  void letsWhoeverSeesAServiceReadItsIntentions() {
+  void letsTheReadersOfAServiceReadItsIntentions() {
     Authorizer authorizer =
         denying(
             """

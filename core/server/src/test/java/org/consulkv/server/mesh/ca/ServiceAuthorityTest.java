@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServiceAuthorityTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId OTHER = CallerId.ofToken("other");
   private static final String KEY_A = "A".repeat(43) + "=";
   private static final String KEY_B = "Q".repeat(43) + "=";
@@ -392,7 +392,7 @@ class ServiceAuthorityTest {
     for (long millis = 0; millis < 10_000; millis++) {
       long nowNanos = millis * 1_000_000;
       try {
-        limiter.acquire(GREEDY, fifty, nowNanos);
+        limiter.acquire(NOISY, fifty, nowNanos);
         signed++;
       } catch (ApiException refused) {
         assertThat(refused).hasMessageContaining("Rate limit");

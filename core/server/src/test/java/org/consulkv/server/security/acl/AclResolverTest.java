@@ -254,7 +254,7 @@ class AclResolverTest {
     assertThat(server.allows(token, Access.READ, "a/b")).isTrue();
   }
 
-  /// Any order of changes and questions gives what a new resolver would say.
+  /// Any order of changes and lookups gives what a new resolver would say.
   @SeededTest(runs = 50)
   void neverAnswersFromBefore(Gen gen) {
     Token token = server.token("p", READ);

@@ -83,7 +83,7 @@ final class Call extends CallRequest implements Admission {
     } else {
 
       failWith(
-          methods.turns.run(
+          methods.fairQueue.run(
               method.isEssential() ? address().reserve() : address(),
               () -> CompletableFuture.runAsync(() -> attempt(this::begin), loop)));
     }
@@ -177,8 +177,8 @@ final class Call extends CallRequest implements Admission {
             }));
   }
 
-  /// The error of a read may be caused by the shutdown or sickness of this server, so that another
-  /// one must be asked.
+  /// The error of a read may be caused by the shutdown or degradation of this server, so that
+  /// another one must be asked.
   @Override
   public void fail(Throwable failure) {
     if (running.isDone()) {

@@ -11,7 +11,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.interop.rpc.method.Method.Translation;
-import org.consulkv.limits.turns.Turns;
+import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RpcException;
@@ -36,7 +36,7 @@ import org.consulkv.telemetry.metrics.Metrics;
 ///
 /// Threading: the table is built by one thread, and then only read.
 final class Methods {
-  /// The calls that may be queued on the loops. Further ones take turns by their agent.
+  /// The calls that may be queued on the loops. Further ones are queued fairly by agent.
   private static final int MAX_QUEUED = 64;
 
   private static final int MAX_WAITING = 32_768;
@@ -48,10 +48,10 @@ final class Methods {
   final WaitTimes waits;
   final ReadYourWrites readYourWrites;
   final Metrics.Counter queries;
-  final Turns turns =
-      Turns.forWork(
+  final FairQueue fairQueue =
+      FairQueue.forWork(
           MAX_QUEUED,
-          Turns.QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("calls of Consul's agents")));
+          FairQueue.QueueLimits.of(MAX_WAITING, MAX_WAIT, Overload.of("calls of Consul's agents")));
 
   private final Function<RpcPeer, ConsulRelease> releases;
   private final Map<String, Method> table = new HashMap<>();

@@ -16,7 +16,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.interop.rpc.subscribe.SubscribeRequest.Query;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;

@@ -33,7 +33,7 @@ public final class Subscriptions {
 
   /// The facts about this server that end subscriptions. Its methods are called on any thread.
   public interface ServerState {
-    /// False until its state has caught up, while it is sick, and when it stops.
+    /// False until its state has caught up, while it is degraded, and when it stops.
     boolean isServing();
 
     /// The time since this server last heard from a leader.

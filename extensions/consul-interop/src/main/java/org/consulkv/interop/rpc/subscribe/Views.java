@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.interop.rpc.subscribe.SubscribeRequest.Query;
 import org.consulkv.limits.memory.OutputBudget;
-import org.consulkv.limits.turns.WorkerThreads;
+import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.server.engine.view.Position;
 import org.jspecify.annotations.Nullable;
 

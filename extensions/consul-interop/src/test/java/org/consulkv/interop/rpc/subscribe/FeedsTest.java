@@ -67,7 +67,7 @@ class FeedsTest {
             },
             memory);
     for (int i = 0; i < 100; i++) {
-      var _ = join(feeds, new Query("service-" + i, false, "dc1", "greedy"), () -> {});
+      var _ = join(feeds, new Query("service-" + i, false, "dc1", "noisy"), () -> {});
     }
     CompletableFuture<GrpcStatus> other = join(feeds, () -> {});
 

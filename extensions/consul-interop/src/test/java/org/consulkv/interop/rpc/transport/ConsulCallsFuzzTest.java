@@ -20,8 +20,8 @@ import org.consulkv.interop.rpc.wire.Shapes;
 import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.interop.rpc.wire.WireEncoder;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.rpc.CallMessage;
@@ -80,7 +80,7 @@ public class ConsulCallsFuzzTest extends FuzzTarget {
             channel.pipeline(),
             Optional.empty(),
             RpcLimits.DEFAULT,
-            Turns.forHolding(
+            FairQueue.forHolding(
                 0,
                 QueueLimits.of(
                     1,

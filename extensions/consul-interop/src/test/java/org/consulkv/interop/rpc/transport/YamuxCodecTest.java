@@ -26,8 +26,8 @@ import org.consulkv.base.msgpack.MalformedException;
 import org.consulkv.base.msgpack.MsgReader;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.limits.memory.MemoryBudget;
-import org.consulkv.limits.turns.Turns;
-import org.consulkv.limits.turns.Turns.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
@@ -72,7 +72,7 @@ class YamuxCodecTest {
             channel.pipeline(),
             Optional.empty(),
             RpcLimits.DEFAULT,
-            Turns.forHolding(
+            FairQueue.forHolding(
                 0,
                 QueueLimits.of(
                     1,

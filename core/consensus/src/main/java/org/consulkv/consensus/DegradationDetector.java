@@ -7,7 +7,7 @@ import org.consulkv.ports.ServerCondition.Cause;
 /// Derives from measurements whether a server is slow, stalled or full (ADR 0610).
 ///
 /// Threading: confined to its owner.
-final class SicknessDetector {
+final class DegradationDetector {
   static final long HUNG_MILLIS = 2_000;
   static final long STUCK_MILLIS = 5_000;
   static final int COLLECTION_PERCENT = 75;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The follower's store stays empty, so an answer with the key comes from the leader.
-class SickFollowerTest {
+class DegradedFollowerTest {
   private final ForwardingCluster agents = new ForwardingCluster();
 
   @BeforeEach

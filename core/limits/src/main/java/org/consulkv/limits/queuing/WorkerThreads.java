@@ -1,4 +1,4 @@
-package org.consulkv.limits.turns;
+package org.consulkv.limits.queuing;
 
 import java.util.concurrent.Executor;
 import org.consulkv.base.thread.ThreadPool;

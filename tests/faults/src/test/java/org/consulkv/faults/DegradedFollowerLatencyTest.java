@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Prints the 99th percentiles of reads and writes with and without a sick follower. They depend on
-/// the machine, so the test only requires that the requests succeed.
+/// Prints the 99th percentiles of reads and writes with and without a degraded follower. They
+/// depend on the machine, so the test only requires that the requests succeed.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @FaultTier
 @LongFaultsOnly
 @Isolated
-class SickFollowerLatencyTest {
+class DegradedFollowerLatencyTest {
   private static final Duration PHASE =
       Duration.ofSeconds(Long.getLong("faults.latency_seconds", 30));
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -58,18 +58,18 @@ class SickFollowerLatencyTest {
   }
 
   @Test
-  void answersThroughEveryAgentWhileAFollowerIsSick() {
+  void answersThroughEveryAgentWhileAFollowerIsDegraded() {
     try (var servers = new DiskCluster(folder, List.of())) {
       Cluster cluster = servers.cluster();
       Node client = cluster.startClientAgent(UnaryOperator.identity());
       Node leader = cluster.leader();
-      Node sick = cluster.others(leader).getFirst();
+      Node degraded = cluster.others(leader).getFirst();
       Map<String, Node> agents =
           Map.of(
               "the leader",
               leader,
-              "the sick follower",
-              sick,
+              "the degraded follower",
+              degraded,
               "the other follower",
               cluster.others(leader).getLast(),
               "a client agent",
@@ -78,10 +78,10 @@ class SickFollowerLatencyTest {
       for (DiskFault fault : List.of(DiskFault.HUNG, DiskFault.SLOW, DiskFault.FULL)) {
         servers.awaitRecovered();
         Map<String, Latencies> healthy = measure(agents);
-        fault.inject(sick, new Random(1));
-        fault.awaitReached(sick);
+        fault.inject(degraded, new Random(1));
+        fault.awaitReached(degraded);
         Map<String, Latencies> faulty = measure(agents);
-        FaultyDisk.of(sick).heal();
+        FaultyDisk.of(degraded).heal();
         healthy.forEach((name, latencies) -> {
           double before = latencies.percentile99Millis();
           double after = Objects.requireNonNull(faulty.get(name)).percentile99Millis();

@@ -13,12 +13,12 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
 
-/// Limits the questions that wait for other servers. Each destination has its own limit, so that
-/// questions about a datacenter that hangs do not displace the others. Senders share each limit.
+/// Limits the queries that wait for other servers. Each destination has its own limit, so that
+/// queries about a datacenter that hangs do not displace the others. Senders share each limit.
 ///
 /// Threading: confined to its event loop.
-final class WaitingQuestions {
-  /// The destination of questions that need only the servers of this datacenter.
+final class WaitingQueries {
+  /// The destination of queries that need only the servers of this datacenter.
   static final String LOCAL = "";
 
   /// The destination of prepared queries, which can fail over to any datacenter. No datacenter has
@@ -27,9 +27,9 @@ final class WaitingQuestions {
 
   private final EventLoop loop;
   private final Map<String, Account> byDestination = new HashMap<>();
-  private final Account nonLocal = Account.ofSlots(DnsLimits.REMOTE_QUESTIONS);
+  private final Account nonLocal = Account.ofSlots(DnsLimits.REMOTE_QUERIES);
 
-  WaitingQuestions(EventLoop loop) {
+  WaitingQueries(EventLoop loop) {
     this.loop = loop;
   }
 

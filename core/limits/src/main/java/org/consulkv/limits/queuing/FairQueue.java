@@ -1,4 +1,4 @@
-package org.consulkv.limits.turns;
+package org.consulkv.limits.queuing;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe; guarded by its own monitor, which is not held while work is started.
 /// Work that has waited starts on a thread that has ended other work, so starting must not block.
-public final class Turns {
+public final class FairQueue {
   /// The memory of a waiting request, apart from what its caller states.
   public static final int WAITER_BYTES = 1024;
 
@@ -85,7 +85,7 @@ public final class Turns {
   ///
   /// @param memory counts the waiting work, and refuses the callers with the most first
   public record QueueLimits(Account memory, Duration maxWait, Timers timers, Refusal refusal) {
-    /// For slots that are only used through [Turns#executor].
+    /// For slots that are only used through [FairQueue#executor].
     public static final QueueLimits NONE =
         of(0, Duration.ZERO, _ -> new IllegalStateException("these slots have no queue"));
 
@@ -113,21 +113,21 @@ public final class Turns {
     void close();
   }
 
-  private Turns(long slots, QueueLimits limits, @Nullable Map<CallerId, Long> held) {
+  private FairQueue(long slots, QueueLimits limits, @Nullable Map<CallerId, Long> held) {
     this.slots = slots;
     this.limits = limits;
     this.held = held;
   }
 
   /// Returns slots for work that ends by itself. A caller without competitors gets all of them.
-  public static Turns forWork(long slots, QueueLimits limits) {
-    return new Turns(slots, limits, null);
+  public static FairQueue forWork(long slots, QueueLimits limits) {
+    return new FairQueue(slots, limits, null);
   }
 
   /// Returns slots whose holders decide how long they keep them. A caller gets one only while it
   /// holds fewer than are free: the first caller half of them, the second a quarter, and so on.
-  public static Turns forHolding(int slots, QueueLimits limits) {
-    return new Turns(slots, limits, new HashMap<>());
+  public static FairQueue forHolding(int slots, QueueLimits limits) {
+    return new FairQueue(slots, limits, new HashMap<>());
   }
 
   /// Whether further work would have to wait. Only then is it worth finding out its exact caller.
@@ -204,12 +204,12 @@ public final class Turns {
   }
 
   /// Equal for the same caller, so that work can be grouped by its executor.
-  private record CallerExecutor(Turns turns, CallerId caller, Executor threads)
+  private record CallerExecutor(FairQueue fairQueue, CallerId caller, Executor threads)
       implements Executor {
     @Override
     public void execute(Runnable task) {
       AsyncErrors.report(
-          turns.submit(caller, 1, 0, false, () -> CompletableFuture.runAsync(task, threads)));
+          fairQueue.submit(caller, 1, 0, false, () -> CompletableFuture.runAsync(task, threads)));
     }
   }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @FaultTier
 @Isolated
-class SickServerTest {
+class DegradedServerTest {
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
   private static final Duration PROMPT = Duration.ofSeconds(1);
   private static final int CASES_PER_CLUSTER = 12;
@@ -99,9 +99,10 @@ class SickServerTest {
     servers.prepare(one.fault());
     Cluster cluster = servers.cluster();
     Node leader = cluster.leader();
-    Node sick = one.role() == Role.LEADER ? leader : cluster.others(leader).get(random.nextInt(2));
-    List<Node> healthy = cluster.others(sick);
-    System.out.printf("%s: injecting into %s%n", one, sick.settings().name());
+    Node degraded =
+        one.role() == Role.LEADER ? leader : cluster.others(leader).get(random.nextInt(2));
+    List<Node> healthy = cluster.others(degraded);
+    System.out.printf("%s: injecting into %s%n", one, degraded.settings().name());
     var longestMillis = new AtomicLong();
     long returnNanos;
     try (Repeater writer = new Repeater()) {
@@ -111,41 +112,41 @@ class SickServerTest {
               longestMillis.accumulateAndGet(
                   WriteAvailability.untilAllTakeWrites(healthy, WRITES_RESUME).toMillis(),
                   Math::max));
-      one.fault().inject(sick, random);
-      one.fault().awaitReached(sick);
+      one.fault().inject(degraded, random);
+      one.fault().awaitReached(degraded);
       if (one.fault().hindersWrites()) {
-        awaitBypassed(cluster, sick);
+        awaitBypassed(cluster, degraded);
       }
       WriteAvailability.untilAllTakeWrites(healthy, WRITES_RESUME);
       delays.pause(Duration.ofSeconds(1), Duration.ofSeconds(TestScale.isLong() ? 15 : 2));
-      FaultyDisk.of(sick).heal();
+      FaultyDisk.of(degraded).heal();
       long healed = System.nanoTime();
-      one.fault().awaitRewritten(sick);
+      one.fault().awaitRewritten(degraded);
       servers.awaitRecovered();
       returnNanos = System.nanoTime() - healed;
     }
     System.out.printf(
         "%s: reached by %d calls; writes resumed within %d ms; the server returned after %d ms%n",
         one,
-        FaultyDisk.of(sick).hits(),
+        FaultyDisk.of(degraded).hits(),
         longestMillis.get(),
         TimeUnit.NANOSECONDS.toMillis(returnNanos));
   }
 
   /// Waits until the server does not lead, admits its fault, and still serves its clients promptly.
-  private static void awaitBypassed(Cluster cluster, Node sick) {
+  private static void awaitBypassed(Cluster cluster, Node degraded) {
     Await.until(
         WRITES_RESUME,
-        () -> !cluster.leader().equals(sick),
-        () -> "the leader gives way" + sick.tail());
+        () -> !cluster.leader().equals(degraded),
+        () -> "the leader steps down" + degraded.tail());
     Await.until(
         WRITES_RESUME,
-        () -> !DiskCluster.isReady(sick),
-        () -> "the server is not ready" + sick.tail());
+        () -> !DiskCluster.isReady(degraded),
+        () -> "the server is not ready" + degraded.tail());
     Await.until(
         WRITES_RESUME,
-        () -> writesAndReadsPromptly(sick),
-        () -> "the server answers promptly" + sick.tail());
+        () -> writesAndReadsPromptly(degraded),
+        () -> "the server answers promptly" + degraded.tail());
   }
 
   private static boolean writesAndReadsPromptly(Node server) {

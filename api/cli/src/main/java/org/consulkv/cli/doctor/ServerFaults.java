@@ -6,23 +6,23 @@ import java.util.TreeMap;
 import org.consulkv.cli.json.JsonObject;
 
 /// Turns the faults that agents have recognized by themselves into findings.
-final class Sickness {
-  private Sickness() {}
+final class ServerFaults {
+  private ServerFaults() {}
 
-  /// Reports each sick server once, and returns the problems by node name. Every server knows the
-  /// conditions of the others, so the sick one need not answer.
+  /// Reports each degraded server once, and returns the problems by node name. Every server knows
+  /// the conditions of the others, so the degraded one need not answer.
   static Map<String, Problem> ofServers(List<JsonObject> agents, Report report) {
-    Map<String, JsonObject> sick = new TreeMap<>();
+    Map<String, JsonObject> degraded = new TreeMap<>();
     for (JsonObject agent : agents) {
       for (JsonObject condition : agent.objects("Conditions")) {
         String node = condition.text("Node");
-        if (node.equals(agent.text("Node")) || !sick.containsKey(node)) {
-          sick.put(node, condition);
+        if (node.equals(agent.text("Node")) || !degraded.containsKey(node)) {
+          degraded.put(node, condition);
         }
       }
     }
     Map<String, Problem> problems = new TreeMap<>();
-    sick.forEach((node, condition) -> {
+    degraded.forEach((node, condition) -> {
       String cause = condition.text("Cause");
       String detail = condition.text("Detail");
       String evidence = node + ": " + cause + (detail.isEmpty() ? "" : " (" + detail + ")");

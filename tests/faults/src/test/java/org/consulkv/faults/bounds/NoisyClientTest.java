@@ -38,7 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
-class GreedyTokenTest {
+class NoisyClientTest {
   private static final String RULES =
       """
       key_prefix "" { policy = "write" }
@@ -78,19 +78,19 @@ class GreedyTokenTest {
     try (var server = new LoadedServer(folder);
         Node agent = clientAgentOf(server.node())) {
       agent.start().awaitRegistered();
-      String greedy = server.token(RULES);
+      String noisy = server.token(RULES);
       String modest = server.token(RULES);
-      var costlyMillis = new AtomicLong(longestCostlyRequest(server.node(), greedy));
-      try (var greedyAtServer = new Traffic(server.node(), greedy);
-          var greedyAtAgent = new Traffic(agent, greedy);
+      var costlyMillis = new AtomicLong(longestCostlyRequest(server.node(), noisy));
+      try (var noisyAtServer = new Traffic(server.node(), noisy);
+          var noisyAtAgent = new Traffic(agent, noisy);
           var modestAtServer = new Traffic(server.node(), modest);
           var modestAtAgent = new Traffic(agent, modest)) {
         String first = holdLock(modestAtServer, "first");
         String second = holdLock(modestAtAgent, "second");
-        stallSyncs(server.node(), greedy);
-        stallSyncs(agent, greedy);
-        flood(greedyAtServer, "a");
-        flood(greedyAtAgent, "b");
+        stallSyncs(server.node(), noisy);
+        stallSyncs(agent, noisy);
+        flood(noisyAtServer, "a");
+        flood(noisyAtAgent, "b");
         repeatForLoadTime(
             () -> costlyMillis.accumulateAndGet(longestApplyMillis(server), Math::max),
             List.of(
@@ -100,8 +100,7 @@ class GreedyTokenTest {
                 () -> behave(modestAtAgent, second)));
 
         System.out.println("one costly request: " + costlyMillis + " ms");
-        System.out.println(
-            "greedy, server: " + greedyAtServer + "\ngreedy, agent: " + greedyAtAgent);
+        System.out.println("noisy, server: " + noisyAtServer + "\nnoisy, agent: " + noisyAtAgent);
         System.out.println(
             "modest, server: " + modestAtServer + "\nmodest, agent: " + modestAtAgent);
         assertThat(server.node().log() + agent.log()).doesNotContain("OutOfMemoryError");
@@ -109,7 +108,7 @@ class GreedyTokenTest {
         assertThat(server.get("/v1/kv/modest/second").findPath("Session").asText())
             .isEqualTo(second);
         List.of(modestAtServer, modestAtAgent).forEach(it -> assertServed(it, costlyMillis.get()));
-        List.of(greedyAtServer, greedyAtAgent).forEach(GreedyTokenTest::assertSlowedDown);
+        List.of(noisyAtServer, noisyAtAgent).forEach(NoisyClientTest::assertSlowedDown);
       }
     }
   }
@@ -134,8 +133,8 @@ class GreedyTokenTest {
                     ALLOWED_MILLIS + costlyMillis * (COSTLY_KINDS.contains(kind) ? 2 : 1)));
   }
 
-  private static void assertSlowedDown(Traffic greedy) {
-    assertThat(greedy.statuses().values().stream().flatMap(List::stream))
+  private static void assertSlowedDown(Traffic noisy) {
+    assertThat(noisy.statuses().values().stream().flatMap(List::stream))
         .contains(200, 429)
         .doesNotContain(Traffic.NO_TIME_TO_RETRY, 403, 404);
   }
@@ -143,8 +142,8 @@ class GreedyTokenTest {
   /// Sends each kind of costly request alone.
   private static long longestCostlyRequest(Node server, String token) {
     try (var alone = new Traffic(server, token)) {
-      syncAndDelete(alone, "greedy/alone/");
-      lockManyKeys(alone, "greedy/alone/");
+      syncAndDelete(alone, "noisy/alone/");
+      lockManyKeys(alone, "noisy/alone/");
       registerManyChecks(alone, "alone");
       alone.get("list", LONG_QUERY);
       assertThat(alone.statuses().values()).containsOnly(List.of(200));
@@ -153,58 +152,58 @@ class GreedyTokenTest {
   }
 
   /// Uses about 190 connections; by default, an address may have 200.
-  private static void flood(Traffic greedy, String name) {
-    String prefix = "greedy/" + name;
+  private static void flood(Traffic noisy, String name) {
+    String prefix = "noisy/" + name;
     BodyPublisher transaction =
         Traffic.body(json(128, i -> operation("set", prefix + "/txn/" + i, "")));
-    greedy.repeat(8, i -> syncAndDelete(greedy, prefix + "/tree" + i + "/"));
-    greedy.repeat(
-        30, _ -> greedy.send("rollback", "PUT", "kv-rollback/" + prefix + "/?recurse&at=1s", ""));
-    greedy.repeat(2, i -> lockManyKeys(greedy, "locks/" + name + i + "/"));
-    greedy.repeat(2, i -> registerManyChecks(greedy, "greedy-" + name + i));
-    greedy.repeat(30, _ -> greedy.send("transaction", "PUT", "txn", transaction));
-    greedy.repeat(30, _ -> greedy.send("large value", "PUT", "kv/load/1?cas=1", LARGE_VALUE));
-    greedy.repeat(
+    noisy.repeat(8, i -> syncAndDelete(noisy, prefix + "/tree" + i + "/"));
+    noisy.repeat(
+        30, _ -> noisy.send("rollback", "PUT", "kv-rollback/" + prefix + "/?recurse&at=1s", ""));
+    noisy.repeat(2, i -> lockManyKeys(noisy, "locks/" + name + i + "/"));
+    noisy.repeat(2, i -> registerManyChecks(noisy, "noisy-" + name + i));
+    noisy.repeat(30, _ -> noisy.send("transaction", "PUT", "txn", transaction));
+    noisy.repeat(30, _ -> noisy.send("large value", "PUT", "kv/load/1?cas=1", LARGE_VALUE));
+    noisy.repeat(
         30,
         i ->
-            greedy.send(
+            noisy.send(
                 "entry", "PUT", "config", "{'Kind':'service-resolver','Name':'r" + i + "'}"));
-    greedy.repeat(20, _ -> greedy.get("list", LONG_QUERY));
-    greedy.repeat(10, _ -> greedy.get("blocking list", "kv/?keys&index=1"));
-    greedy.repeat(
+    noisy.repeat(20, _ -> noisy.get("list", LONG_QUERY));
+    noisy.repeat(10, _ -> noisy.get("blocking list", "kv/?keys&index=1"));
+    noisy.repeat(
         20,
         i ->
-            greedy.get(
+            noisy.get(
                 "filter",
                 "health/service/web?filter=Node.Node+matches+%22(.*a)%7B9%7D" + i + "%22"));
   }
 
-  private static void syncAndDelete(Traffic greedy, String prefix) {
+  private static void syncAndDelete(Traffic noisy, String prefix) {
     String keys = json(TREE_KEYS, i -> "{'Key':'" + prefix + i + "'}");
-    greedy.send("sync", "PUT", "kv-sync/" + prefix, "{'Set':" + keys + "}");
-    greedy.send("delete tree", "DELETE", "kv/" + prefix + "?recurse", "");
+    noisy.send("sync", "PUT", "kv-sync/" + prefix, "{'Set':" + keys + "}");
+    noisy.send("delete tree", "DELETE", "kv/" + prefix + "?recurse", "");
   }
 
-  private static void lockManyKeys(Traffic greedy, String prefix) {
-    String session = createSession(greedy, "{'Behavior':'delete','LockDelay':'0s'}");
+  private static void lockManyKeys(Traffic noisy, String prefix) {
+    String session = createSession(noisy, "{'Behavior':'delete','LockDelay':'0s'}");
     for (int part = 0; part < 10 && !session.isEmpty(); part++) {
       String keys = prefix + part + "/";
-      greedy.send("locks", "PUT", "txn", json(128, i -> operation("lock", keys + i, session)));
+      noisy.send("locks", "PUT", "txn", json(128, i -> operation("lock", keys + i, session)));
     }
     if (!session.isEmpty()) {
-      greedy.send("end of session", "PUT", "session/destroy/" + session, "");
+      noisy.send("end of session", "PUT", "session/destroy/" + session, "");
     }
   }
 
-  private static void registerManyChecks(Traffic greedy, String node) {
+  private static void registerManyChecks(Traffic noisy, String node) {
     String checks = json(1024, i -> "{'CheckID':'c" + i + "','Name':'c','Status':'passing'}");
     String name = "'Node':'" + node + "'";
-    greedy.send(
+    noisy.send(
         "register",
         "PUT",
         "catalog/register",
         "{" + name + ",'Address':'10.0.0.1','Checks':" + checks + "}");
-    greedy.send("deregister", "PUT", "catalog/deregister", "{" + name + "}");
+    noisy.send("deregister", "PUT", "catalog/deregister", "{" + name + "}");
   }
 
   /// Starts as many uploads as leave the token one place on a client agent, and never ends them.

@@ -10,16 +10,16 @@ import org.consulkv.dns.limit.DnsLimits;
 import org.consulkv.limits.caller.CallerId;
 import org.junit.jupiter.api.Test;
 
-class WaitingQuestionsTest {
-  private static final CallerId GREEDY = CallerId.ofAddress("10.0.0.1");
+class WaitingQueriesTest {
+  private static final CallerId NOISY = CallerId.ofAddress("10.0.0.1");
   private static final CallerId OTHER = CallerId.ofAddress("10.0.0.2");
   private final EmbeddedChannel channel = new EmbeddedChannel();
-  private final WaitingQuestions waiting = new WaitingQuestions(channel.eventLoop());
+  private final WaitingQueries waiting = new WaitingQueries(channel.eventLoop());
   private final CompletableFuture<String> hanging = new CompletableFuture<>();
   private int answered;
 
   private boolean ask(String destination) {
-    return waiting.await(GREEDY, destination, () -> hanging, _ -> answered++);
+    return waiting.await(NOISY, destination, () -> hanging, _ -> answered++);
   }
 
   @Test
@@ -36,13 +36,13 @@ class WaitingQuestionsTest {
   @Test
   void keepsRoomForThisDatacenterWhateverNamesAreAskedFor() {
     assertThat(IntStream.range(0, 5_000).filter(i -> ask("dc" + i)))
-        .hasSize(DnsLimits.REMOTE_QUESTIONS / 8 * 7);
-    assertThat(ask(WaitingQuestions.LOCAL)).isTrue();
+        .hasSize(DnsLimits.REMOTE_QUERIES / 8 * 7);
+    assertThat(ask(WaitingQueries.LOCAL)).isTrue();
   }
 
   @Test
   void keepsRoomForASecondSender() {
-    for (String destination : List.of(WaitingQuestions.LOCAL, "dc2")) {
+    for (String destination : List.of(WaitingQueries.LOCAL, "dc2")) {
       assertThat(IntStream.range(0, 5_000).filter(_ -> ask(destination))).hasSizeLessThan(5_000);
       assertThat(waiting.await(OTHER, destination, () -> hanging, _ -> answered++)).isTrue();
     }

@@ -8,19 +8,19 @@ import org.consulkv.ports.Clock;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Type;
 
-/// Answers the questions that arrive on one event loop.
+/// Answers the queries that arrive on one event loop.
 ///
 /// Threading: confined to its event loop.
-interface QuestionHandler {
+interface QueryHandler {
   /// Handles a DNS message.
   ///
   /// @param message only valid until this method returns
   void handle(ByteBuf message, InetAddress sender, boolean tcp, Responder responder);
 
-  /// Sends the response to one question. Exactly one of its methods is called, on the event loop on
-  /// which the question arrived.
+  /// Sends the response to one query. Exactly one of its methods is called, on the event loop on
+  /// which the query arrived.
   interface Responder {
-    /// The client's address, whose share the question uses while it waits.
+    /// The client's address, whose share the query uses while it waits.
     CallerId caller();
 
     /// Sends the response to the query with this id.
@@ -41,7 +41,7 @@ interface QuestionHandler {
   /// Measures how long it takes to answer.
   ///
   /// @param recorder receives the durations
-  record Timer(Clock clock, QuestionRecorder recorder) {
+  record Timer(Clock clock, QueryRecorder recorder) {
     long start() {
       return clock.nanos();
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Disk faults that leave no majority of healthy servers.
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
-class SickMajorityTest {
+class DegradedMajorityTest {
   /// Longer than it takes to detect a slow disk, to elect a leader or to start a repair.
   private static final Duration OBSERVATION = Duration.ofSeconds(TestScale.isLong() ? 45 : 10);
 

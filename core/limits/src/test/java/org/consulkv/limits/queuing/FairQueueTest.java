@@ -1,4 +1,4 @@
-package org.consulkv.limits.turns;
+package org.consulkv.limits.queuing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,22 +13,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
-import org.consulkv.limits.turns.Turns.QueueLimits;
-import org.consulkv.limits.turns.Turns.Slot;
+import org.consulkv.limits.queuing.FairQueue.QueueLimits;
+import org.consulkv.limits.queuing.FairQueue.Slot;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class TurnsTest {
-  private static final CallerId GREEDY = CallerId.ofToken("greedy");
+class FairQueueTest {
+  private static final CallerId NOISY = CallerId.ofToken("noisy");
   private static final CallerId MODEST = CallerId.ofToken("modest");
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
   private final VirtualTime time = new VirtualTime();
-  private final Account memory = new Account(100 * Turns.WAITER_BYTES);
-  private final QueueLimits limits = new QueueLimits(memory, MAX_WAIT, time, TurnsTest::refusal);
-  private final Turns turns = Turns.forWork(1, limits);
+  private final Account memory = new Account(100 * FairQueue.WAITER_BYTES);
+  private final QueueLimits limits =
+      new QueueLimits(memory, MAX_WAIT, time, FairQueueTest::refusal);
+  private final FairQueue fairQueue = FairQueue.forWork(1, limits);
   private final List<String> started = new ArrayList<>();
   private final Deque<CompletableFuture<String>> running = new ArrayDeque<>();
 
@@ -43,7 +44,7 @@ class TurnsTest {
   }
 
   private CompletableFuture<String> submit(CallerId caller, String name) {
-    return turns.run(caller, () -> begin(name));
+    return fairQueue.run(caller, () -> begin(name));
   }
 
   private void endAll() {
@@ -58,7 +59,7 @@ class TurnsTest {
 
   @Test
   void aCallerWaitsOnlyForTheRunningWorkOfAnother() {
-    Stream.of("g1", "g2", "g3", "g4").forEach(name -> outcome(submit(GREEDY, name)));
+    Stream.of("g1", "g2", "g3", "g4").forEach(name -> outcome(submit(NOISY, name)));
     Stream.of("m1", "m2").forEach(name -> outcome(submit(MODEST, name)));
     endAll();
     assertThat(started).containsExactly("g1", "m1", "g2", "m2", "g3", "g4");
@@ -67,17 +68,17 @@ class TurnsTest {
 
   @Test
   void theReserveOfACallerOvertakesItsBacklog() {
-    Stream.of("g1", "g2").forEach(name -> outcome(submit(GREEDY, name)));
-    var _ = submit(GREEDY.reserve(), "renewal");
+    Stream.of("g1", "g2").forEach(name -> outcome(submit(NOISY, name)));
+    var _ = submit(NOISY.reserve(), "renewal");
     endAll();
     assertThat(started).containsExactly("g1", "renewal", "g2");
   }
 
   @Test
   void workThatOthersWaitForOvertakesItsBacklogButNoOtherCaller() {
-    Stream.of("g1", "g2", "g3").forEach(name -> outcome(submit(GREEDY, name)));
+    Stream.of("g1", "g2", "g3").forEach(name -> outcome(submit(NOISY, name)));
     Stream.of("m1", "m2").forEach(name -> outcome(submit(MODEST, name)));
-    var _ = turns.runSoon(GREEDY, 0, () -> begin("soon"));
+    var _ = fairQueue.runSoon(NOISY, 0, () -> begin("soon"));
     endAll();
     assertThat(started).containsExactly("g1", "m1", "g2", "m2", "soon", "g3");
     assertThat(memory.usedBytes()).isZero();
@@ -85,8 +86,7 @@ class TurnsTest {
 
   @Test
   void aFullQueueRefusesTheHeaviestCallerAndAdmitsAnother() {
-    List<String> flood =
-        IntStream.range(0, 200).mapToObj(_ -> outcome(submit(GREEDY, ""))).toList();
+    List<String> flood = IntStream.range(0, 200).mapToObj(_ -> outcome(submit(NOISY, ""))).toList();
     assertThat(flood).containsOnly("waiting", "heavy").endsWith("heavy");
     CompletableFuture<String> other = submit(MODEST, "");
     endAll();
@@ -95,12 +95,12 @@ class TurnsTest {
 
   @Test
   void refusesWorkThatHasWaitedTooLongAndNeverStartsIt() {
-    var _ = submit(GREEDY, "stuck");
+    var _ = submit(NOISY, "stuck");
     CompletableFuture<String> modest = submit(MODEST, "late");
-    var backlog = List.of(submit(GREEDY, "late"), submit(GREEDY, "late"));
+    var backlog = List.of(submit(NOISY, "late"), submit(NOISY, "late"));
     time.advance(MAX_WAIT);
     assertThat(outcome(modest)).isEqualTo("busy");
-    assertThat(backlog).map(TurnsTest::outcome).containsOnly("heavy");
+    assertThat(backlog).map(FairQueueTest::outcome).containsOnly("heavy");
     endAll();
     assertThat(started).containsExactly("stuck");
     assertThat(memory.usedBytes()).isZero();
@@ -108,18 +108,18 @@ class TurnsTest {
 
   @Test
   void aBystanderIsAnyOtherCallerThanTheOneWithMostOfTheBacklog() {
-    assertThat(turns.wouldDelayBystander(MODEST)).isFalse();
-    IntStream.range(0, 10).forEach(_ -> outcome(submit(GREEDY, "")));
-    assertThat(turns.wouldDelayBystander(MODEST)).isTrue();
-    assertThat(turns.wouldDelayBystander(GREEDY)).isFalse();
+    assertThat(fairQueue.wouldDelayBystander(MODEST)).isFalse();
+    IntStream.range(0, 10).forEach(_ -> outcome(submit(NOISY, "")));
+    assertThat(fairQueue.wouldDelayBystander(MODEST)).isTrue();
+    assertThat(fairQueue.wouldDelayBystander(NOISY)).isFalse();
     var _ = submit(MODEST, "");
-    assertThat(turns.wouldDelayBystander(GREEDY)).isTrue();
+    assertThat(fairQueue.wouldDelayBystander(NOISY)).isTrue();
   }
 
   @Test
   void heavyWorkTakesSeveralSlots() {
-    Turns window = Turns.forWork(10, limits);
-    Stream.of("a", "b", "c").forEach(name -> outcome(window.run(GREEDY, 6, 0, () -> begin(name))));
+    FairQueue window = FairQueue.forWork(10, limits);
+    Stream.of("a", "b", "c").forEach(name -> outcome(window.run(NOISY, 6, 0, () -> begin(name))));
     assertThat(started).containsExactly("a", "b");
     running.remove().complete("");
     assertThat(started).containsExactly("a", "b", "c");
@@ -128,29 +128,29 @@ class TurnsTest {
   @Test
   void workThatThrowsOrIsCancelledFreesItsSlot() {
     CompletableFuture<String> failed =
-        turns.run(
-            GREEDY,
+        fairQueue.run(
+            NOISY,
             () -> {
               throw new IllegalArgumentException("broken");
             });
     assertThat(outcome(failed)).isEqualTo("broken");
-    submit(GREEDY, "cancelled").cancel(false);
+    submit(NOISY, "cancelled").cancel(false);
     var _ = submit(MODEST, "next");
     assertThat(started).containsExactly("cancelled", "next");
   }
 
   @Test
   void holdersLeaveSlotsForOtherCallers() {
-    Turns connections = Turns.forHolding(8, limits);
-    List<CompletableFuture<Slot>> greedy =
-        IntStream.range(0, 8).mapToObj(_ -> connections.acquire(GREEDY)).toList();
-    assertThat(greedy).filteredOn(CompletableFuture::isDone).hasSize(4);
+    FairQueue connections = FairQueue.forHolding(8, limits);
+    List<CompletableFuture<Slot>> noisy =
+        IntStream.range(0, 8).mapToObj(_ -> connections.acquire(NOISY)).toList();
+    assertThat(noisy).filteredOn(CompletableFuture::isDone).hasSize(4);
     connections.acquire(MODEST).resultNow().close();
-    greedy.get(4).cancel(false);
-    greedy.getFirst().resultNow().close();
-    greedy.getFirst().resultNow().close();
-    assertThat(greedy.get(5)).isCompleted();
-    assertThat(greedy.get(6)).isNotDone();
+    noisy.get(4).cancel(false);
+    noisy.getFirst().resultNow().close();
+    noisy.getFirst().resultNow().close();
+    assertThat(noisy.get(5)).isCompleted();
+    assertThat(noisy.get(6)).isNotDone();
   }
 
   @Test
@@ -158,7 +158,7 @@ class TurnsTest {
     var _ = submit(MODEST, "first");
     var ran = new AtomicInteger();
     for (int i = 0; i < 100_000; i++) {
-      turns.executor(GREEDY, Runnable::run).execute(ran::incrementAndGet);
+      fairQueue.executor(NOISY, Runnable::run).execute(ran::incrementAndGet);
     }
     time.advance(MAX_WAIT);
     endAll();
@@ -168,9 +168,9 @@ class TurnsTest {
   @Test
   @Timeout(30)
   void concurrentCallersNeitherExceedTheSlotsNorLoseWork() {
-    Turns shared =
-        Turns.forWork(2, QueueLimits.of(100_000, Duration.ofHours(1), TurnsTest::refusal));
-    var threads = WorkerThreads.of("turns-test", 4);
+    FairQueue shared =
+        FairQueue.forWork(2, QueueLimits.of(100_000, Duration.ofHours(1), FairQueueTest::refusal));
+    var threads = WorkerThreads.of("queuing-test", 4);
     var active = new AtomicInteger();
     List<CompletableFuture<Integer>> counts =
         IntStream.range(0, 10_000)

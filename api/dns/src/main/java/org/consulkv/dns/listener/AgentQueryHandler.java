@@ -21,7 +21,7 @@ import org.consulkv.dns.answer.LookupRequest;
 import org.consulkv.dns.answer.StalenessPolicy;
 import org.consulkv.dns.answer.ViewAnswers;
 import org.consulkv.dns.listener.AnswerCache.Version;
-import org.consulkv.dns.listener.QuestionHandler.Responder;
+import org.consulkv.dns.listener.QueryHandler.Responder;
 import org.consulkv.dns.lookup.Answer;
 import org.consulkv.dns.lookup.Question;
 import org.consulkv.dns.lookup.Topic;
@@ -63,14 +63,14 @@ import org.xbill.DNS.Record;
 /// A lookup also answers for a service whose view cannot.
 ///
 /// Threading: confined to its event loop.
-final class AgentQuestionHandler implements QuestionHandler {
+final class AgentQueryHandler implements QueryHandler {
   private static final Logger LOG = LoggerFactory.getLogger("agent.dns");
 
   private final AnswerSource source;
   private final EventLoop loop;
   private final RecursionHandler recursion;
   private final ExternalAliasResolver aliases;
-  private final WaitingQuestions waiting;
+  private final WaitingQueries waiting;
   private final AnswerCache cache = new AnswerCache();
   private AgentConfig config;
   private Zone zone;
@@ -93,11 +93,11 @@ final class AgentQuestionHandler implements QuestionHandler {
     }
   }
 
-  AgentQuestionHandler(
+  AgentQueryHandler(
       AnswerSource source, EventLoop loop, SocketTransport transport, RandomGenerator random) {
     this.source = source;
     this.loop = loop;
-    waiting = new WaitingQuestions(loop);
+    waiting = new WaitingQueries(loop);
     Recursor recursor = new Recursor(loop, transport, random);
     recursion = new RecursionHandler(recursor);
     aliases = new ExternalAliasResolver(recursor, random);
@@ -280,7 +280,7 @@ final class AgentQuestionHandler implements QuestionHandler {
             failed.accept(asked, AsyncErrors.cause(failure));
           }
         };
-    String destination = WaitingQuestions.destination(asked.request().topic());
+    String destination = WaitingQueries.destination(asked.request().topic());
     if (!waiting.await(
         asked.responder().caller(), destination, call, it -> AsyncErrors.whenDone(it, done))) {
       refuse(asked);

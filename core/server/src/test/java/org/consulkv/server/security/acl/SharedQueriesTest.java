@@ -22,8 +22,8 @@ import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
-/// How a blocking read uses access control: its question has the authorizer as a component.
-class SharedQuestionsTest {
+/// How a blocking read uses access control: its query has the authorizer as a component.
+class SharedQueriesTest {
   private final AclServer server = new AclServer();
   private final List<String> answers = new ArrayList<>();
 

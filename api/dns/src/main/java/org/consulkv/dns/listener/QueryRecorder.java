@@ -1,10 +1,10 @@
 package org.consulkv.dns.listener;
 
-/// Receives answered questions, for metrics.
+/// Receives answered queries, for metrics.
 ///
 /// Threading: called on all event loops; must not block.
 @FunctionalInterface
-public interface QuestionRecorder {
-  /// @param reverse whether the question has the type PTR
+public interface QueryRecorder {
+  /// @param reverse whether the query has the type PTR
   void answered(boolean reverse, long startNanos, long endNanos);
 }
