@@ -53,6 +53,7 @@
     <module>api/dns</module>
     <module>api/cli</module>
     <module>extensions/auto-join</module>
+    <module>extensions/login</module>
     <module>extensions/consul-interop</module>
     <module>app</module>
     <module>sdk/embedded</module>

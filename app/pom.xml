@@ -49,6 +49,11 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-login</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

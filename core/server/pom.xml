@@ -11,6 +11,10 @@
   <name>consul-kv-server</name>
   <description>What a server adds: decisions before a write, the blocking-query engine, leader duties</description>
 
+  <properties>
+    <test.jar.phase>package</test.jar.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
@@ -40,10 +44,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

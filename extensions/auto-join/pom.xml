@@ -11,6 +11,10 @@
   <name>consul-kv-auto-join</name>
   <description>Finds the agents to join through Kubernetes, AWS or a command</description>
 
+  <properties>
+    <test.jar.phase>package</test.jar.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

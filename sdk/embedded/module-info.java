@@ -21,6 +21,7 @@ module org.consulkv.embedded {
   requires org.consulkv.hcl;
   requires org.consulkv.http;
   requires org.consulkv.interop;
+  requires org.consulkv.login;
   requires org.consulkv.membership;
   requires org.consulkv.pki;
   requires org.consulkv.ports;

@@ -7,9 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.consulkv.autojoin.AwsLogin;
 import org.consulkv.base.file.DurableFiles;
-import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
@@ -26,7 +24,6 @@ import org.consulkv.environment.AgentException;
 import org.consulkv.interop.snapshot.ConsulImport;
 import org.consulkv.interop.snapshot.ConversionReport;
 import org.consulkv.interop.snapshot.RecordPrinter;
-import org.consulkv.ports.SystemClock;
 import org.consulkv.routing.tls.TlsFiles;
 import org.consulkv.runtime.secure.SecureMode;
 import org.consulkv.server.engine.error.ApiException;
@@ -68,11 +65,6 @@ final class AgentCommands implements AgentRuntime {
   @Override
   public List<Path> createJoinFiles(Path directory) throws IOException {
     return SecureMode.createJoinFiles(directory);
-  }
-
-  @Override
-  public AwsSigner awsSigner() {
-    return (options, environment) -> AwsLogin.bearerToken(options, environment, new SystemClock());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package org.consulkv.cli;
 
 import org.consulkv.cli.acl.AclCommands;
-import org.consulkv.cli.acl.Login;
 import org.consulkv.cli.acl.TranslateRules;
 import org.consulkv.cli.agent.AgentInfo;
 import org.consulkv.cli.agent.AgentRuntime;
@@ -171,8 +170,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
           "intention match" ->
           ConnectCommands.find(name);
       case "acl translate-rules" -> new TranslateRules(agent::translateRules);
-      case "login" -> new Login(agent.awsSigner());
-      case "logout" -> AclCommands.find(name, agent.hclReader());
+
       default ->
           name.startsWith("acl ")
               ? AclCommands.find(name, agent.hclReader())

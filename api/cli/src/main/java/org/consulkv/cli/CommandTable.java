@@ -16,16 +16,6 @@ final class CommandTable {
   /// The commands that are in no extension.
   private static final List<String> BUILT_IN =
       List.of(
-          "acl auth-method create",
-          "acl auth-method delete",
-          "acl auth-method list",
-          "acl auth-method read",
-          "acl auth-method update",
-          "acl binding-rule create",
-          "acl binding-rule delete",
-          "acl binding-rule list",
-          "acl binding-rule read",
-          "acl binding-rule update",
           "acl bootstrap",
           "acl policy create",
           "acl policy delete",
@@ -103,8 +93,6 @@ final class CommandTable {
           "kv watch",
           "leave",
           "lock",
-          "login",
-          "logout",
           "maint",
           "members",
           "migrate follow",

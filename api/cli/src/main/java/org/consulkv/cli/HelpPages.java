@@ -112,8 +112,7 @@ final class HelpPages {
   private String groupSummary(String name) {
     return switch (name) {
       case "acl" -> "Manages access control: tokens, policies, roles and logins";
-      case "acl auth-method" -> "Manages auth methods, which verify the identity in a login";
-      case "acl binding-rule" -> "Manages binding rules, which give permissions to logins";
+
       case "acl policy" -> "Manages policies, which are named lists of rules";
       case "acl role" -> "Manages roles, which bundle policies and identities";
       case "acl templated-policy" -> "Shows the built-in templates for common policies";

@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.TreeMap;
 import org.consulkv.base.release.Release;
-import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
@@ -79,11 +77,6 @@ public final class CliRunner {
     @Override
     public List<Path> createJoinFiles(Path directory) {
       throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public AwsSigner awsSigner() {
-      return (options, _) -> "signed " + new TreeMap<>(options);
     }
 
     @Override

@@ -46,7 +46,6 @@ class UnusualArgumentsTest {
           """
           kv get -http-addr= -token-file= a | GET /v1/kv/a
           acl token read -id=anonymous | /v1/acl/token/00000000-0000-0000-0000-000000000002
-          acl binding-rule create -method=m -bind-name=n | "BindType":"service"
           """)
   void completesThem(String line, String request) {
     shell.run(line.split(" "));

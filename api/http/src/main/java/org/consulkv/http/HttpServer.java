@@ -14,6 +14,7 @@ import javax.net.ssl.KeyManager;
 import org.consulkv.cache.view.ViewReads;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.address.ListenAddress;
+import org.consulkv.config.security.AclConfig;
 import org.consulkv.environment.StartRollback;
 import org.consulkv.http.acl.AclRoutes;
 import org.consulkv.http.acl.DisabledAclRoutes;
@@ -315,28 +316,16 @@ public final class HttpServer implements AutoCloseable {
     new TakeoverRoutes(agent.takeover()).addTo(routes);
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
-    addAcl(agent, reading, routes);
+    AclConfig acl = agent.config().acl();
+    var policy = new AgentPolicy(config.nodeName(), acl.defaultPolicy(), acl.downPolicy());
+    new AclRoutes(reading, policy, agent.config().process().dataDir()).addTo(routes);
     for (Extension extension : agent.extensions()) {
       if (extension instanceof ApiExtension api) {
         api.addRoutes(routes, reading);
       }
     }
-  }
-
-  private static void addAcl(Agent agent, ReadHandler reading, Routes routes) {
-
-    AgentConfig config = agent.config();
-    AgentPolicy policy =
-        new AgentPolicy(
-            config.node().name(), config.acl().defaultPolicy(), config.acl().downPolicy());
-    var acl = new AclRoutes(reading, policy, config.process().dataDir());
-    if (!config.acl().enabled()
-        && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
-      Routes enabled = new Routes();
-      acl.addTo(enabled);
-      DisabledAclRoutes.addTo(routes, enabled, config.process().enableDebug());
-    } else {
-      acl.addTo(routes);
+    if (!acl.enabled() && agent.server().filter(it -> it.config().acl().enabled()).isEmpty()) {
+      DisabledAclRoutes.replaceIn(routes, agent.config().process().enableDebug());
     }
   }
 

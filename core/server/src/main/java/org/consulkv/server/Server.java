@@ -74,7 +74,6 @@ import org.consulkv.server.security.acl.AclReplicator;
 import org.consulkv.server.security.acl.AclResolver;
 import org.consulkv.server.security.acl.TokenWrites.BootstrapReservation;
 import org.consulkv.server.security.autoencrypt.CertificateAuthority;
-import org.consulkv.server.security.login.AuthMethods;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.store.Store;
@@ -302,7 +301,6 @@ public final class Server implements AutoCloseable {
         .provide(AclResolver.class, aclResolver)
         .provide(AclReplicator.class, aclReplicator)
         .provide(BootstrapReservation.class, new BootstrapReservation())
-        .provide(AuthMethods.class, new AuthMethods(clock, randomSource))
         .provide(SnapshotOperations.class, snapshots)
         .provide(ClusterMembers.class, context.pool())
         .provide(RaftOperations.class, raft)

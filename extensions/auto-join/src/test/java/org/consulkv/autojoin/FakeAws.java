@@ -22,24 +22,24 @@ import org.consulkv.base.text.FormEncoding;
 
 /// EC2, ECS, STS and the metadata services on one port. It verifies signatures. The secret of a key
 /// is `ID-secret`; a key whose id starts with `TEMP` requires the session token `ID-token`.
-final class FakeAws implements AutoCloseable {
+public final class FakeAws implements AutoCloseable {
   private static final Pattern AUTHORIZATION =
       Pattern.compile(
           "AWS4-HMAC-SHA256 Credential=(\\w+)/(\\d{8}/([\\w-]+)/(\\w+)/aws4_request),"
               + " SignedHeaders=([\\w;-]*host;x-amz-date[\\w;-]*), Signature=(\\w{64})");
 
   /// `KEY REGION SERVICE` of each request with a valid signature.
-  final List<String> callers = new CopyOnWriteArrayList<>();
+  public final List<String> callers = new CopyOnWriteArrayList<>();
 
   private final HttpServer server;
 
-  FakeAws() throws IOException {
+  public FakeAws() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::handle);
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 

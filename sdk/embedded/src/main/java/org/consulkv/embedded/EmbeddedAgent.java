@@ -28,6 +28,7 @@ import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
+import org.consulkv.login.LoginExtension;
 import org.consulkv.membership.pool.AgentNetwork;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
@@ -83,7 +84,7 @@ public final class EmbeddedAgent implements AutoCloseable {
                   random,
                   builder.reachable,
                   CompletableFuture.completedStage(null)),
-              List.of(new AutoJoinExtension(), new InteropExtension()),
+              List.of(new AutoJoinExtension(), new LoginExtension(), new InteropExtension()),
               AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
       HttpServer http = HttpServer.start(agent);

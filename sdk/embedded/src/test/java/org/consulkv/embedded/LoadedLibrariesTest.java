@@ -31,7 +31,7 @@ class LoadedLibrariesTest {
       loader.loadClass(SecuredAgent.class.getName()).getMethod("startAndStop").invoke(null);
 
       assertThat(Stream.of(loader.getDefinedPackages()).map(Package::getName))
-          .contains("org.consulkv.server.security.acl", "org.consulkv.server.security.login")
+          .contains("org.consulkv.server.security.acl", "org.consulkv.login.server")
           .noneMatch(name -> name.startsWith("com.nimbusds"))
           .noneMatch(name -> name.startsWith("org.bouncycastle"));
     } finally {

@@ -139,7 +139,7 @@ class ArchitectureTest {
   void onlyJwtKeyUsesNimbus() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName("org.consulkv.server.security.login.JwtKey")
+        .doNotHaveFullyQualifiedName("org.consulkv.login.server.JwtKey")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.nimbusds..")

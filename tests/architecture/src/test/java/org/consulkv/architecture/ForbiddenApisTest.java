@@ -55,6 +55,8 @@ class ForbiddenApisTest {
   @Test
   void theServerUsesClockAndRandomnessThroughPorts() throws Exception {
     assertThat(violations(List.of(Repository.module("server")), CLOCK_AND_RANDOMNESS)).isEmpty();
+    assertThat(violations(List.of(Repository.module("extensions/login")), CLOCK_AND_RANDOMNESS))
+        .isEmpty();
     assertThat(violations(List.of(Repository.module("consul-interop")), CLOCK_AND_RANDOMNESS))
         .noneMatch(line -> line.contains("org.consulkv.interop.snapshot."));
   }
@@ -123,9 +125,14 @@ class ForbiddenApisTest {
       }
       checker.parseSignaturesFile(
           ForbiddenApisTest.class.getResourceAsStream("/forbidden/" + list), list);
+      // The commands of extensions follow the rules of the module `cli`.
+      boolean withCommands = modules.contains(Repository.module("api/cli"));
       for (Path module : modules) {
         List<File> classes =
-            Repository.filesUnder(Repository.classes(module), ".class").map(Path::toFile).toList();
+            Repository.filesUnder(Repository.classes(module), ".class")
+                .filter(file -> withCommands || !file.getParent().endsWith("cli"))
+                .map(Path::toFile)
+                .toList();
         checker.addClassesToCheck(classes);
       }
       checker.run();

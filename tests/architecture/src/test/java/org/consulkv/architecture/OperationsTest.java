@@ -29,7 +29,7 @@ class OperationsTest {
 
   /// The modules that implement the state and its operations, and the benchmarks that measure them.
   private static final Pattern INSIDE =
-      Pattern.compile("(state|server|interop\\.snapshot|benchmarks)\\..*");
+      Pattern.compile("(state|server|login\\.server|interop\\.snapshot|benchmarks)\\..*");
 
   private static final Pattern RULES =
       Pattern.compile("server\\.engine\\.permission\\.(Authorizer|ResolvedToken)");
@@ -196,7 +196,10 @@ class OperationsTest {
 
     assertThat(components)
         .map(OperationsTest::name)
-        .contains("server.keyvalue.session.Sessions", "server.mesh.ca.ServiceAuthority");
+        .contains(
+            "server.keyvalue.session.Sessions",
+            "login.server.AuthMethods",
+            "server.mesh.ca.ServiceAuthority");
     assertOnly(
         MAY_USE_STATE,
         type ->
@@ -229,7 +232,7 @@ class OperationsTest {
   void capabilitiesDoNotKnowTheServer() {
     Pattern capability =
         Pattern.compile(
-            "(?!http\\.forward)((server|http)\\.[a-z]+|interop\\.(snapshot|routes))\\..*");
+            "(?!http\\.forward)((server|http|login)\\.[a-z]+|interop\\.(snapshot|routes))\\..*");
     Pattern server = Pattern.compile("server\\.Server");
 
     assertThat(
@@ -331,7 +334,7 @@ class OperationsTest {
     JavaClass engine = ArchitectureTest.CLASSES.get(ROOT + "server.engine.operation.Engine");
     return Stream.concat(
             classArguments("provide").stream(), fields(engine).map(JavaField::getRawType))
-        .filter(type -> name(type).startsWith("server."))
+        .filter(type -> name(type).matches("(login\\.)?server\\..*"))
         .filter(type -> !type.isRecord() && !type.isEnum() && !type.isInterface())
         .collect(Collectors.toSet());
   }

@@ -55,10 +55,12 @@ class SourceFilesTest {
   /// exempt, because it splits only our own names.
   @Test
   void theHttpApiSplitsTextWithALimitOrWithSplitter() {
-    Path main = Repository.module("http").resolve("src/main");
+
     Pattern unlimited = Pattern.compile("\\.split\\(\\s*\"[^\"]*\"(,\\s*(-1|0))?\\)");
 
-    assertThat(Repository.filesUnder(main, ".java"))
+    assertThat(Repository.sources())
+        .filteredOn(
+            source -> source.toString().matches(".*/(api/http/src/main|src/main/.*/routes)/.*"))
         .filteredOn(source -> !source.toString().contains("/openapi/"))
         .noneMatch(source -> unlimited.matcher(text(source)).find());
   }

@@ -12,10 +12,10 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
 /// A command that prints a token, policy, role, auth method or binding rule, as text or as JSON.
-abstract class AclCommand extends ClientCommand {
+public abstract class AclCommand extends ClientCommand {
   static final String JSON_INDENT = "    ";
 
-  final AclKind kind;
+  public final AclKind kind;
   private final OutputFormat format = outputFormat();
 
   AclCommand(AclKind kind, RequestScope scope) {
@@ -36,7 +36,7 @@ abstract class AclCommand extends ClientCommand {
   /// Sends a request with an entry.
   ///
   /// @return the stored entry from the response
-  static JsonObject send(Request request, JsonObject entry) {
+  public static JsonObject send(Request request, JsonObject entry) {
     return stored(submit(request, entry));
   }
 

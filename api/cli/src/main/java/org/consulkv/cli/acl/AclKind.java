@@ -9,7 +9,7 @@ import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.json.JsonObject;
 
 /// A kind of entry of the ACL system, with its API paths and its name in messages.
-enum AclKind {
+public enum AclKind {
   TOKEN("token", "Token", "/v1/acl/token", "/v1/acl/tokens", "AccessorID"),
   POLICY("policy", "Policy", "/v1/acl/policy", "/v1/acl/policies", "ID"),
   ROLE("role", "Role", "/v1/acl/role", "/v1/acl/roles", "ID"),
@@ -129,7 +129,7 @@ enum AclKind {
   }
 
   /// Returns the stored entry.
-  JsonObject read(Client client, String id) {
+  public JsonObject read(Client client, String id) {
     Response response = client.get(path(id)).send();
     if (response.status() == 404 && this != TOKEN && this != POLICY) {
       response.close();

@@ -10,29 +10,29 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 
 /// A command that creates or updates an entry of the ACL system.
-abstract class AclWriteCommand extends AclCommand {
-  final boolean creates;
+public abstract class AclWriteCommand extends AclCommand {
+  protected final boolean creates;
   private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
 
-  AclWriteCommand(AclKind kind, boolean creates) {
+  protected AclWriteCommand(AclKind kind, boolean creates) {
     super(kind, RequestScope.NAMESPACE);
     this.creates = creates;
   }
 
   /// Returns an error if a required flag is missing, and otherwise an empty string.
-  abstract String missingFlag();
+  protected abstract String missingFlag();
 
   /// Whether the error about a missing flag is followed by the help.
-  boolean showsHelpOnError() {
+  protected boolean showsHelpOnError() {
     return false;
   }
 
   /// Returns the entry to write. When updating, its id (or the name of an auth method) selects the
   /// entry to change.
-  abstract JsonObject entry(Client client, Terminal terminal);
+  protected abstract JsonObject entry(Client client, Terminal terminal);
 
   /// Returns the id of the entry to change.
-  abstract String id(JsonObject entry);
+  protected abstract String id(JsonObject entry);
 
   @Override
   protected String failure() {

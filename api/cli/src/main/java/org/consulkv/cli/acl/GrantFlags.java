@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The flags for the policies, roles and identities of a token or role.
 ///
 /// Threading: confined to one thread.
-final class GrantFlags {
+public final class GrantFlags {
 
   private static final String REPLACE_TEMPLATES = "replace-templated-policy";
 
@@ -163,7 +163,7 @@ final class GrantFlags {
   }
 
   /// Parses the variables of a templated policy, of which `name` is the only one.
-  static JsonObject variables(Flag flag, char separator) {
+  public static JsonObject variables(Flag flag, char separator) {
     JsonObject values = new JsonObject();
     String prefix = "name" + separator;
     for (String given : flag.all()) {

@@ -96,7 +96,7 @@ public final class PolicyWrite extends AclWriteCommand {
   }
 
   @Override
-  String missingFlag() {
+  protected String missingFlag() {
     if (update == null) {
       return name.text().isEmpty() ? "Missing require '-name' flag" : "";
     }
@@ -106,12 +106,12 @@ public final class PolicyWrite extends AclWriteCommand {
   }
 
   @Override
-  boolean showsHelpOnError() {
+  protected boolean showsHelpOnError() {
     return creates;
   }
 
   @Override
-  JsonObject entry(Client client, Terminal terminal) {
+  protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject policy = update == null ? new JsonObject() : update.base(client, name.text());
     if (name.isSet()) {
       policy.put("Name", name.text());
@@ -156,7 +156,7 @@ public final class PolicyWrite extends AclWriteCommand {
   }
 
   @Override
-  String id(JsonObject policy) {
+  protected String id(JsonObject policy) {
     return policy.text("ID");
   }
 }

@@ -49,7 +49,7 @@ public final class RoleWrite extends AclWriteCommand {
   }
 
   @Override
-  String missingFlag() {
+  protected String missingFlag() {
     if (update != null) {
       return update.hasId() ? "" : "Cannot update a role without specifying the -id parameter";
     }
@@ -61,7 +61,7 @@ public final class RoleWrite extends AclWriteCommand {
   }
 
   @Override
-  JsonObject entry(Client client, Terminal terminal) {
+  protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject role = update == null ? new JsonObject() : update.base(client, name.text());
     if (name.isSet()) {
       role.put("Name", name.text());
@@ -77,7 +77,7 @@ public final class RoleWrite extends AclWriteCommand {
   }
 
   @Override
-  String id(JsonObject role) {
+  protected String id(JsonObject role) {
     return role.text("ID");
   }
 }

@@ -40,7 +40,7 @@ public final class TokenCreate extends AclWriteCommand {
   }
 
   @Override
-  String missingFlag() {
+  protected String missingFlag() {
     return grants.isEmpty()
         ? "Cannot create a token without specifying -policy-name, -policy-id, -role-name,"
             + " -role-id, -service-identity, or -node-identity at least once"
@@ -48,7 +48,7 @@ public final class TokenCreate extends AclWriteCommand {
   }
 
   @Override
-  JsonObject entry(Client client, Terminal terminal) {
+  protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject token =
         new JsonObject()
             .put("AccessorID", accessor.text())
@@ -64,7 +64,7 @@ public final class TokenCreate extends AclWriteCommand {
   }
 
   @Override
-  String id(JsonObject token) {
+  protected String id(JsonObject token) {
     return token.text("AccessorID");
   }
 }

@@ -68,12 +68,12 @@ public final class TokenUpdate extends AclWriteCommand {
   }
 
   @Override
-  String missingFlag() {
+  protected String missingFlag() {
     return accessor.missingFlag();
   }
 
   @Override
-  JsonObject entry(Client client, Terminal terminal) {
+  protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject token = kind.read(client, accessor.find(client));
     if (description.isSet()) {
       token.put("Description", description.text());
@@ -139,7 +139,7 @@ public final class TokenUpdate extends AclWriteCommand {
   }
 
   @Override
-  String id(JsonObject token) {
+  protected String id(JsonObject token) {
     return token.text("AccessorID");
   }
 }

@@ -7,12 +7,12 @@ import org.consulkv.cli.json.JsonObject;
 
 /// The flags for updating an entry: its id, and whether fields that are not given keep their
 /// values.
-final class UpdateFlags {
+public final class UpdateFlags {
   private final AclKind kind;
   private final Flag id;
   private final Flag noMerge;
 
-  UpdateFlags(FlagSet flags, AclKind kind) {
+  public UpdateFlags(FlagSet flags, AclKind kind) {
     this.kind = kind;
     id =
         flags.string(
@@ -20,16 +20,16 @@ final class UpdateFlags {
     noMerge = flags.toggle("no-merge", "Clears the fields that you do not give");
   }
 
-  boolean hasId() {
+  public boolean hasId() {
     return !id.text().isEmpty();
   }
 
-  boolean merges() {
+  public boolean merges() {
     return !noMerge.isOn();
   }
 
   /// Returns the stored entry.
-  JsonObject stored(Client client) {
+  public JsonObject stored(Client client) {
     return kind.read(client, kind.idOf(client, id.text()));
   }
 

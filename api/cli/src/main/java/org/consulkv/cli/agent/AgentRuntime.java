@@ -3,7 +3,6 @@ package org.consulkv.cli.agent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.cli.acl.AwsSigner;
 import org.consulkv.cli.catalog.HclReader;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.operator.StoppedServer;
@@ -50,9 +49,6 @@ public interface AgentRuntime {
 
   /// Returns the reader for files in HCL.
   HclReader hclReader();
-
-  /// Returns the signer for logins with AWS IAM.
-  AwsSigner awsSigner();
 
   /// Converts ACL rules from the syntax before Consul 1.4.
   ///

@@ -2,14 +2,10 @@ package org.consulkv.cli.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,7 +67,7 @@ class AclCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"token", "policy", "role", "auth-method", "binding-rule"})
+  @ValueSource(strings = {"token", "policy", "role"})
   void refusesUnknownFormatsBeforeSendingARequest(String kind) {
     for (String verb : new String[] {"list", "read", "create", "update"}) {
       assertThat(shell.run("acl", kind, verb, "-format=xml")).isOne();
@@ -158,48 +154,6 @@ class AclCommandsTest {
             "[{\"NodeName\":\"n\",\"Datacenter\":\"dc1\"}]");
     assertThat(shell.run("acl", "role", "create", "-name=r", "-node-identity=n")).isOne();
     assertThat(shell.err()).contains("must be NODE:DATACENTER");
-  }
-
-  @Test
-  void writesTheTokenOfALoginToAFileThatOnlyItsOwnerCanRead(@TempDir Path folder)
-      throws IOException {
-    agent.on("POST /v1/acl/login", 200, "{\"SecretID\":\"s\"}");
-    Path jwt = Files.writeString(folder.resolve("jwt"), "a.b.c\n");
-    Path sink = folder.resolve("token");
-    assertThat(
-            shell.run(
-                "login",
-                "-method=m",
-                "-meta=k=v",
-                "-bearer-token-file=" + jwt,
-                "-token-sink-file=" + sink))
-        .isZero();
-    assertThat(agent.requests())
-        .containsExactly(
-            "POST /v1/acl/login"
-                + " {\"AuthMethod\":\"m\",\"BearerToken\":\"a.b.c\",\"Meta\":{\"k\":\"v\"}}");
-    assertThat(sink).hasContent("s");
-    assertThat(Files.getPosixFilePermissions(sink)).hasSize(2);
-    assertThat(shell.out()).isEmpty();
-  }
-
-  @Test
-  void logsInWithASignedRequestForAws(@TempDir Path folder) {
-    agent.on("POST /v1/acl/login", 200, "{\"SecretID\":\"s\"}");
-    String sink = "-token-sink-file=" + folder.resolve("token");
-    assertThat(shell.run("login", "-method=m", sink, "-aws-region=r")).isOne();
-    assertThat(shell.err()).contains("Missing '-aws-auto-bearer-token'");
-
-    assertThat(
-            shell.run(
-                "login",
-                "-method=m",
-                sink,
-                "-aws-auto-bearer-token",
-                "-aws-region=r",
-                "-aws-include-entity"))
-        .isZero();
-    assertThat(agent.requests().getFirst()).contains("signed {include-entity=true, region=r}");
   }
 
   @ParameterizedTest

@@ -23,20 +23,20 @@ import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.state.acl.AclId;
 
 /// The parsing and formatting that the endpoints of access control share.
-final class AclRequests {
+public final class AclRequests {
   /// For routes that parse an id or forward the request before the operation, or that run none.
-  static final Guard ACL_READ = Guard.on(Resource.ACL, Access.READ);
+  public static final Guard ACL_READ = Guard.on(Resource.ACL, Access.READ);
 
-  static final String MALFORMED_BODY = "Failed to decode request body";
+  public static final String MALFORMED_BODY = "Failed to decode request body";
 
   private AclRequests() {}
 
   /// The response with one entry.
   ///
   /// @param missingText the body if the entry does not exist
-  record Entry<T>(JsonMapping<T> mapping, int missingStatus, String missingText)
+  public record Entry<T>(JsonMapping<T> mapping, int missingStatus, String missingText)
       implements ResponseFormat<Optional<T>> {
-    Entry(JsonMapping<T> mapping, String missingText) {
+    public Entry(JsonMapping<T> mapping, String missingText) {
       this(mapping, 404, missingText);
     }
 
@@ -71,13 +71,13 @@ final class AclRequests {
   }
 
   /// @param failure the beginning of the error about a malformed body
-  static <T> void body(
+  public static <T> void body(
       ApiRequest request, JsonMapping<T> mapping, String failure, Consumer<T> then) {
     request.decode("Bad request: " + failure + ": ", mapping::read, then);
   }
 
   /// An endpoint that gets the body, as [#body] reads it.
-  static <T> Route.Endpoint withBody(
+  public static <T> Route.Endpoint withBody(
       JsonMapping<T> mapping, String failure, BiConsumer<ApiRequest, T> endpoint) {
     return request -> body(request, mapping, failure, it -> endpoint.accept(request, it));
   }
@@ -89,7 +89,7 @@ final class AclRequests {
   /// The id at the end of the path.
   ///
   /// @param kind such as `policy`
-  static AclId pathId(ApiRequest request, String kind) {
+  public static AclId pathId(ApiRequest request, String kind) {
     return AclJson.parseId(required(request, kind + " ID"), "failed acl " + kind + " lookup");
   }
 
@@ -101,7 +101,7 @@ final class AclRequests {
   }
 
   /// The rest of the path, which must not be empty.
-  static String required(ApiRequest request, String what) {
+  public static String required(ApiRequest request, String what) {
     String rest = request.restText();
     if (rest.isEmpty()) {
       throw badRequest("Missing " + what);
@@ -110,11 +110,11 @@ final class AclRequests {
   }
 
   /// A write to a path without an id creates an entry.
-  static boolean creates(ApiRequest request) {
+  public static boolean creates(ApiRequest request) {
     return request.restText().isEmpty();
   }
 
-  static void delete(ApiRequest request, Action<Void> delete) {
+  public static void delete(ApiRequest request, Action<Void> delete) {
     request.run(delete, _ -> request.json(json -> json.writeBoolean(true)));
   }
 

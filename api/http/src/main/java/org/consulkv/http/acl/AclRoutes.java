@@ -30,7 +30,7 @@ import org.consulkv.server.security.acl.TokenReads;
 import org.consulkv.server.security.acl.TokenReads.AgentPolicy;
 import org.consulkv.server.security.replication.ReplicationStatus;
 
-/// `/v1/acl`: all endpoints of access control.
+/// `/v1/acl`: tokens, policies and roles.
 ///
 /// @param dataDir of the agent, if it has one
 public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> dataDir) {
@@ -48,8 +48,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
 
     new AclTokenRoutes(reading, agent).addTo(routes);
     new PolicyRoutes(reading).addTo(routes);
-    new AuthMethodRoutes(reading).addTo(routes);
-    LoginRoutes.addTo(routes);
+
     TemplatedPolicyRoutes.addTo(routes);
     routes
         .at("/v1/acl/bootstrap")

@@ -1,5 +1,6 @@
 package org.consulkv.http.acl;
 
+import java.util.List;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Route;
@@ -10,18 +11,23 @@ import org.consulkv.server.engine.operation.Placement;
 public final class DisabledAclRoutes {
   private static final int STATUS = 401;
 
+  private static final List<String> PREFIXES =
+      List.of("/v1/acl/", "/v1/internal/acl/", "/v1/internal/ui/oidc-");
+
   private DisabledAclRoutes() {}
 
-  /// @param enabled the routes that exist while access control is enabled
+  /// Replaces the routes of access control. It selects them by their paths from the complete table,
+  /// so it also covers those of extensions.
+  ///
   /// @param debug whether diagnostics need no permission
-  public static void addTo(Routes routes, Routes enabled, boolean debug) {
+  public static void replaceIn(Routes routes, boolean debug) {
     if (!debug) {
       routes
           .at("/debug/pprof/")
           .on("GET", Guard.NONE, DisabledAclRoutes::refuse)
           .answeredBy(Placement.AGENT);
     }
-    for (Route original : enabled.all().toList()) {
+    for (Route original : routes.removeBelow(PREFIXES)) {
       Route route = routes.at(original.path()).describeLike(original);
       for (Route.Method method : original.methods()) {
         route.on(method.name(), Guard.NONE, DisabledAclRoutes::refuse);

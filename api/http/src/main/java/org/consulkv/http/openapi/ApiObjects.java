@@ -47,7 +47,6 @@ import org.consulkv.server.mesh.ca.CaJson;
 import org.consulkv.server.mesh.intention.ConnectionDecision;
 import org.consulkv.server.mesh.intention.IntentionJson;
 import org.consulkv.server.security.acl.AclJson;
-import org.consulkv.server.security.login.LoginOperations;
 import org.consulkv.server.security.replication.ReplicationStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -137,9 +136,7 @@ final class ApiObjects {
       case BINDING_RULE -> mapped(AclJson.BINDING_RULE);
       case POLICY_TEMPLATE -> mapped(AclJson.POLICY_TEMPLATE);
       case BOOTSTRAP -> mapped(AclJson.BOOTSTRAP);
-      case LOGIN -> mapped(LoginOperations.Credentials.JSON);
-      case OIDC_REQUEST -> mapped(LoginOperations.OidcStart.JSON);
-      case OIDC_CALLBACK -> mapped(LoginOperations.OidcCallback.JSON);
+      case LOGIN, OIDC_REQUEST, OIDC_CALLBACK -> null; // defined by an extension
       case PERMISSION_CHECK -> mapped(AclJson.PERMISSION_CHECK);
       case REPLICATION -> mapped(ReplicationStatus.JSON);
 

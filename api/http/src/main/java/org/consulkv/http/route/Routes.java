@@ -65,6 +65,16 @@ public final class Routes {
     return route;
   }
 
+  /// Removes and returns the routes whose paths start with one of these texts.
+  public List<Route> removeBelow(List<String> starts) {
+    List<Route> removed =
+        all().filter(it -> starts.stream().anyMatch(it.path()::startsWith)).toList();
+    exact.values().removeAll(removed);
+    prefixes.removeAll(removed);
+    suffixed.removeIf(it -> removed.contains(it.route()));
+    return removed;
+  }
+
   /// Defines an object of an extension for the OpenAPI document.
   public void define(ApiType type, JsonMapping<?> mapping) {
     objects.put(type, mapping);

@@ -9,7 +9,7 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.security.acl.PolicyOperations.NewPolicy;
 import org.consulkv.server.security.acl.RoleOperations.NewRole;
-import org.consulkv.server.security.login.AuthMethodOperations;
+import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
@@ -19,7 +19,7 @@ import org.consulkv.state.acl.Token;
 
 /// Runs the writes of access control with all permissions. Every refusal fails the future.
 record AclClient(Server server) {
-  private <R> CompletableFuture<R> run(Action<R> action) {
+  <R> CompletableFuture<R> run(Action<R> action) {
     return completedFuture(action)
         .thenCompose(it -> server.gateway().execute(Envelope.ofSystem(), it));
   }
@@ -87,23 +87,9 @@ record AclClient(Server server) {
     return run(new RoleOperations.Delete(id));
   }
 
-  CompletableFuture<AuthMethod> createAuthMethod(AuthMethod method) {
-    return run(new AuthMethodOperations.Put(method));
-  }
-
-  CompletableFuture<AuthMethod> updateAuthMethod(AuthMethod method) {
-    return run(AuthMethodOperations.Put.at(method.name(), method));
-  }
-
-  CompletableFuture<Void> deleteAuthMethod(String name) {
-    return run(new AuthMethodOperations.Delete(name));
-  }
-
-  CompletableFuture<BindingRule> createBindingRule(BindingRule rule) {
-    return run(new AuthMethodOperations.CreateRule(rule));
-  }
-
-  CompletableFuture<BindingRule> updateBindingRule(BindingRule rule) {
-    return run(new AuthMethodOperations.UpdateRule(rule.id(), rule));
+  /// Stores an auth method or a binding rule as it is: the extension `login` has their operations.
+  <T extends AclEntry> CompletableFuture<T> store(T entry) {
+    AclWrite<T> write = context -> AclWrite.store(context, entry, true);
+    return run(write);
   }
 }

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -19,13 +18,10 @@ import org.consulkv.state.acl.AclEntry;
 import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AclQueries;
 import org.consulkv.state.acl.AclTables;
-import org.consulkv.state.acl.AuthMethod;
-import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Grants;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Role;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
@@ -203,22 +199,6 @@ class AclReplicatorTest {
     servers.advanceSeconds(100);
     assertThat(servers.access(token.secret())).isEqualTo("ACL not found");
     assertThat(status().running()).isFalse();
-  }
-
-  @Test
-  void authMethodsOfASecondaryNeitherCreateNorDeleteGlobalTokens() {
-    var config = new ConfigValue.Fields(Map.of("Host", new ConfigValue.Text("https://k8s")));
-    var method = new AuthMethod("m", "kubernetes", "", "", Duration.ZERO, "global", config, 0, 0);
-    new AclClient(servers.primary).createAuthMethod(method).join();
-    var binding =
-        new BindingRule(Token.ANONYMOUS, "", "m", "", "policy", "global-management", "", 0, 0);
-    Token token = new AclClient(servers.primary).login(method, List.of(binding)).join();
-    servers.advanceSeconds(1);
-    AclServer.assertRefused(
-        new AclClient(servers.secondary).createAuthMethod(method),
-        "Invalid Auth Method: TokenLocality 'global' can only be used in the primary datacenter");
-    new AclClient(servers.secondary).deleteAuthMethod("m").join();
-    assertThat(servers.access(token.secret())).isEqualTo("write");
   }
 
   /// Another leader may have replicated later changes meanwhile.

@@ -8,7 +8,6 @@ import static org.consulkv.server.security.acl.AclServer.policies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.TestServer;
@@ -18,15 +17,11 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.security.acl.NewGrants.Link;
 import org.consulkv.state.acl.AclId;
-import org.consulkv.state.acl.AuthMethod;
-import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Grants.NodeIdentity;
 import org.consulkv.state.acl.Grants.ServiceIdentity;
 import org.consulkv.state.acl.Grants.TemplatedPolicy;
 import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
-import org.consulkv.state.configentry.ConfigValue.Fields;
-import org.consulkv.state.configentry.ConfigValue.Text;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -301,42 +296,6 @@ class AclWritesTest {
     assertThat(copy.secret()).isNotEqualTo(token.secret());
   }
 
-  @Test
-  void checksAuthMethods() {
-    String invalid = "Invalid Auth Method: ";
-    assertRefused(
-        method("am1", "frob", "", 0), invalid + "Type should be one of: [jwt kubernetes]");
-    assertRefused(method("", "jwt", "", 0), invalid + "no Name is set");
-    assertRefused(
-        method("a b", "jwt", "", 0),
-        invalid + "invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
-    assertRefused(method("am1", "kubernetes", "", 0), invalid + "Config.Host is required");
-    assertRefused(
-        method("am1", "kubernetes", "frob", 0),
-        invalid + "TokenLocality should be one of 'local' or 'global'");
-    assertRefused(method("am1", "kubernetes", "", 1), "MaxTokenTTL 1s cannot be less than 1m0s");
-    assertRefused(
-        method("am1", "jwt", "", 0),
-        invalid
-            + "exactly one of 'JWTValidationPubKeys', 'JWKSURL', or 'OIDCDiscoveryURL' must be set"
-            + " for type \"jwt\"");
-  }
-
-  @Test
-  void checksBindingRules() {
-    Fields config = new Fields(Map.of("JWKSURL", new Text("https://localhost/keys")));
-    writes
-        .createAuthMethod(new AuthMethod("jw2", "jwt", "", "", Duration.ZERO, "", config, 0, 0))
-        .join();
-    String invalid = "Invalid Binding Rule: ";
-    assertRefused(rule("jw2", "frob", "x"), invalid + "unknown BindType \"frob\"");
-    assertRefused(rule("jw2", "service", ""), invalid + "no BindName is set");
-    assertRefused(rule("jw2", "", "x"), invalid + "no BindType is set");
-    assertRefused(rule("nosuch", "service", "x"), "cannot find auth method with name \"nosuch\"");
-    BindingRule created = rule("jw2", "service", "web").join();
-    assertThat(created.createIndex()).isEqualTo(created.modifyIndex()).isPositive();
-  }
-
   private CompletableFuture<Policy> policy(String name, String rules) {
     return writes.createPolicy(name, "", rules, List.of());
   }
@@ -376,17 +335,6 @@ class AclWritesTest {
   private static NewToken with(String authMethod, String rules) {
     return new NewToken(
         "", "", "", List.of(), NewGrants.NONE, false, authMethod, rules, Duration.ZERO, null);
-  }
-
-  private CompletableFuture<AuthMethod> method(
-      String name, String type, String locality, int ttlSeconds) {
-    return writes.createAuthMethod(
-        new AuthMethod(
-            name, type, "", "", Duration.ofSeconds(ttlSeconds), locality, Fields.NONE, 0, 0));
-  }
-
-  private CompletableFuture<BindingRule> rule(String method, String type, String name) {
-    return writes.createBindingRule(new BindingRule(UNKNOWN, "", method, "", type, name, "", 0, 0));
   }
 
   @Test

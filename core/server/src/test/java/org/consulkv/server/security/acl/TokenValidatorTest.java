@@ -9,8 +9,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.server.security.acl.NewGrants.Link;
+import org.consulkv.state.acl.AclId;
 import org.consulkv.state.acl.AuthMethod;
 import org.consulkv.state.acl.BindingRule;
 import org.consulkv.state.acl.Grants;
@@ -153,14 +155,14 @@ class TokenValidatorTest {
             .with("ClaimMappings", Fields.NONE.with("team", new ConfigValue.Text("team")));
     return server
         .writes
-        .createAuthMethod(new AuthMethod(name, "jwt", "", "", ttl, locality, config, 0, 0))
+        .store(new AuthMethod(name, "jwt", "", "", ttl, locality, config, 0, 0))
         .join();
   }
 
   private BindingRule binding(String type, String name) {
     return server
         .writes
-        .createBindingRule(new BindingRule(role.id(), "", "ci", "", type, name, "", 0, 0))
+        .store(new BindingRule(new AclId(UUID.randomUUID()), "", "ci", "", type, name, "", 0, 0))
         .join();
   }
 

@@ -1,0 +1,140 @@
+package org.consulkv.login.cli;
+
+import java.nio.charset.StandardCharsets;
+import org.consulkv.cli.acl.AclKind;
+import org.consulkv.cli.acl.AclWriteCommand;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.json.JsonError;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonReader;
+import org.jspecify.annotations.Nullable;
+
+/// `consul acl auth-method create` and `update`.
+final class AuthMethodWrite extends AclWriteCommand {
+  private final Flag name = flags.string("name", "NAME", "Name of the auth method; required");
+  private final Flag type =
+      flags.string("type", "TYPE", "One of aws-iam, jwt, kubernetes, oidc; required for create");
+  private final Flag description =
+      flags.string("description", "TEXT", "Note for people who read the auth method");
+  private final Flag displayName = flags.string("display-name", "TEXT", "Name to show to people");
+  private final Flag maxTokenTtl =
+      flags.declare(
+          "max-token-ttl",
+          FlagKind.DURATION,
+          "",
+          "Makes the tokens of logins expire after this time");
+  private final Flag locality =
+      flags.string(
+          "token-locality",
+          "SCOPE",
+          "Where those tokens are valid: local (this datacenter) or global");
+  private final Flag config =
+      flags.string(
+          "config", "JSON", "Settings of the type: a JSON object, @FILE, or - for standard input");
+  private final Flag host =
+      flags.string("kubernetes-host", "URL", "API server that verifies the tokens of pods");
+  private final Flag certificate =
+      flags.string(
+          "kubernetes-ca-cert", "PEM", "Authority of that API server: the text, @FILE or -");
+  private final Flag account =
+      flags.string(
+          "kubernetes-service-account-jwt", "JWT", "Credential for requests to that API server");
+  private final @Nullable Flag noMerge;
+
+  AuthMethodWrite(boolean creates) {
+    super(AclKind.AUTH_METHOD, creates);
+    noMerge =
+        creates
+            ? null
+            : flags.toggle("no-merge", "Clears the fields that you do not give, except the type");
+  }
+
+  @Override
+  public CommandHelp describe() {
+    if (creates) {
+      return new CommandHelp(
+          "consul acl auth-method create -name=NAME -type=TYPE [options]",
+          "Creates or replaces an auth method",
+          """
+          An auth method verifies identities from another system for "consul login". A
+          login succeeds only if one of its binding rules applies.
+          A method with the same name loses all settings that are not given again, and
+          keeps its binding rules. "consul acl auth-method update" changes single ones.
+          """,
+          "consul acl auth-method create -name=ci -type=jwt -config=@ci.json -max-token-ttl=1h");
+    }
+    return new CommandHelp(
+        "consul acl auth-method update -name=NAME [options]",
+        "Changes an auth method",
+        """
+        Each option replaces one field; -config replaces all settings of the type.
+        """,
+        "consul acl auth-method update -name=ci -max-token-ttl=15m");
+  }
+
+  @Override
+  protected String missingFlag() {
+    if (name.text().isEmpty()) {
+      return "Missing required '-name' flag";
+    }
+    return creates && type.text().isEmpty() ? "Missing required '-type' flag" : "";
+  }
+
+  @Override
+  protected boolean showsHelpOnError() {
+    return true;
+  }
+
+  @Override
+  protected JsonObject entry(Client client, Terminal terminal) {
+    JsonObject method = creates ? new JsonObject() : kind.read(client, name.text());
+    if (noMerge != null && noMerge.isOn()) {
+      method = new JsonObject().put("Type", method.text("Type"));
+    }
+    method.put("Name", name.text());
+    set(method, "Type", type);
+    set(method, "Description", description);
+    set(method, "DisplayName", displayName);
+    set(method, "MaxTokenTTL", maxTokenTtl);
+    set(method, "TokenLocality", locality);
+    if (config.isSet()) {
+      method.put("Config", parsed(InputFiles.dataOf(config.text(), terminal)));
+    }
+    JsonObject settings = method.object("Config");
+    set(settings, "Host", host);
+    if (certificate.isSet()) {
+      byte[] pem = InputFiles.dataOf(certificate.text(), terminal);
+      settings.put("CACert", new String(pem, StandardCharsets.UTF_8));
+    }
+    set(settings, "ServiceAccountJWT", account);
+    return method.put("Config", settings);
+  }
+
+  private static void set(JsonObject object, String field, Flag flag) {
+    if (flag.isSet()) {
+      object.put(field, flag.text());
+    }
+  }
+
+  private static JsonObject parsed(byte[] json) {
+    try {
+      if (JsonReader.read(json) instanceof JsonObject object) {
+        return object;
+      }
+      throw new CommandError("Error parsing JSON for -config: not an object");
+    } catch (JsonError e) {
+      throw new CommandError("Error parsing JSON for -config: " + e.text());
+    }
+  }
+
+  @Override
+  protected String id(JsonObject method) {
+    return method.text("Name");
+  }
+}

@@ -1,0 +1,151 @@
+package org.consulkv.login.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.consulkv.base.http.HttpClients;
+import org.consulkv.base.pem.PemStores;
+import org.consulkv.base.text.FormEncoding;
+import org.consulkv.server.format.json.JsonDecodeException;
+import org.consulkv.server.format.json.JsonReader;
+
+/// Asks the systems behind auth methods. Every request blocks, for a bounded time, and reads
+/// answers of a bounded length. Callers limit the number of requests.
+///
+/// @param certificates PEM of the authorities to trust; empty for those of the machine
+record JsonClient(String certificates) {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_BYTES = 1 << 20;
+
+  /// The clients that have requests in progress. Each has a platform thread, and logins need no
+  /// token, so concurrent requests to one server share a client. Guarded by its own lock.
+  private static final Map<Target, SharedClient> CLIENTS = new HashMap<>();
+
+  private record Target(String scheme, String authority, String certificates) {}
+
+  private record SharedClient(HttpClient client, AtomicInteger requests) {}
+
+  /// A response with a status other than success.
+  static final class StatusException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    final int status;
+
+    StatusException(URI uri, int status) {
+      super(uri + " answered with status " + status);
+      this.status = status;
+    }
+  }
+
+  /// @throws IOException if there is no answer, or none with a status of success
+  JsonNode get(String url, String bearer) throws IOException {
+    return send(request(url, bearer).GET());
+  }
+
+  /// @throws IOException if there is no answer, or none with a status of success
+  JsonNode post(String url, String bearer, String json) throws IOException {
+    return send(
+        request(url, bearer)
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(json)));
+  }
+
+  /// @param authorization value of the header `Authorization`; empty for none
+  /// @throws IOException if there is no answer, or none with a status of success
+  JsonNode postForm(String url, String authorization, Map<String, String> form) throws IOException {
+    HttpRequest.Builder request =
+        request(url, "")
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(BodyPublishers.ofString(FormEncoding.encode(form)));
+    return send(authorization.isEmpty() ? request : request.header("Authorization", authorization));
+  }
+
+  /// Posts a request to AWS, which answers with XML.
+  ///
+  /// @throws IllegalArgumentException if a header is malformed
+  /// @throws IOException if there is no answer, or none with a status of success
+  String postForXml(String url, Map<String, String> headers, String body) throws IOException {
+    HttpRequest.Builder request = request(url, "").setHeader("Accept", "text/xml");
+    headers.forEach(request::setHeader);
+    return new String(send(request.POST(BodyPublishers.ofString(body)).build()), UTF_8);
+  }
+
+  private static HttpRequest.Builder request(String url, String bearer) throws IOException {
+    try {
+      HttpRequest.Builder request =
+          HttpClients.request(URI.create(url))
+              .timeout(TIMEOUT)
+              .header("Accept", "application/json");
+      return bearer.isEmpty() ? request : request.header("Authorization", "Bearer " + bearer);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("malformed URL or token for " + url, e);
+    }
+  }
+
+  private JsonNode send(HttpRequest.Builder builder) throws IOException {
+    HttpRequest request = builder.build();
+    try {
+      return JsonReader.read(send(request));
+    } catch (JsonDecodeException e) {
+      throw new IOException("the answer of " + request.uri() + " is not JSON", e);
+    }
+  }
+
+  private byte[] send(HttpRequest request) throws IOException {
+    URI uri = request.uri();
+    var target = new Target(uri.getScheme(), uri.getRawAuthority(), certificates);
+    SharedClient shared = acquire(target, uri);
+    HttpResponse<byte[]> response;
+    try {
+      response = HttpClients.exchange(shared.client(), request, TIMEOUT, MAX_BYTES, uri.toString());
+    } finally {
+      release(target, shared);
+    }
+    if (response.statusCode() / 100 != 2) {
+      throw new StatusException(uri, response.statusCode());
+    }
+    return response.body();
+  }
+
+  private SharedClient acquire(Target target, URI server) throws IOException {
+    synchronized (CLIENTS) {
+      SharedClient shared = CLIENTS.get(target);
+      if (shared == null) {
+        shared = new SharedClient(HttpClients.build(client(server)), new AtomicInteger());
+        CLIENTS.put(target, shared);
+      }
+      shared.requests().incrementAndGet();
+      return shared;
+    }
+  }
+
+  private static void release(Target target, SharedClient shared) {
+    synchronized (CLIENTS) {
+      if (shared.requests().decrementAndGet() == 0) {
+        CLIENTS.remove(target);
+        shared.client().shutdownNow();
+      }
+    }
+  }
+
+  private HttpClient.Builder client(URI server) throws IOException {
+    List<Certificate> authorities = PemStores.authorities(certificates.getBytes(UTF_8));
+    if (authorities.isEmpty() && !certificates.isEmpty()) {
+      throw new IOException("unusable CA certificate: no well-formed certificate in PEM format");
+    }
+    return HttpClients.client(server, authorities).connectTimeout(CONNECT_TIMEOUT);
+  }
+}
