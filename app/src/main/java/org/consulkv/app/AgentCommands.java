@@ -116,8 +116,7 @@ final class AgentCommands implements AgentRuntime {
     @Override
     public ImportReport preview(InputStream state) throws IOException {
       ConversionReport report = ConsulImport.preview(state);
-      return new ImportReport(
-          report.included(), report.omitted(), report.lostProtections(), report.features());
+      return new ImportReport(report.included(), report.omitted(), report.lostProtections());
     }
 
     @Override

@@ -113,7 +113,7 @@ final class AgentProgram {
         config.addresses().https().forEach(address -> announce(address, "HTTPS"));
         agent.onReload(http::prepare);
         agent.awaitStart();
-        ConsulAgents.serve(agent);
+
         var heap = new SystemHeap();
         PauseMonitor.start(dependencies.clock(), pauseTimers, heap, agent.metrics());
         HeapTrimmer.start(

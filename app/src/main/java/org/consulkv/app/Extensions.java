@@ -4,6 +4,7 @@ import java.util.List;
 import org.consulkv.autojoin.AutoJoinExtension;
 import org.consulkv.cli.CommandExtension;
 import org.consulkv.interop.InteropExtension;
+import org.consulkv.interop.migrate.MigrateCommands;
 import org.consulkv.login.LoginCommands;
 import org.consulkv.login.LoginExtension;
 import org.consulkv.runtime.Extension;
@@ -18,6 +19,6 @@ final class Extensions {
   }
 
   static List<CommandExtension> ofCommandLine() {
-    return List.of(new LoginCommands());
+    return List.of(new LoginCommands(), new MigrateCommands());
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.consulkv.runtime.takeover.Mode;
-import org.consulkv.runtime.takeover.ModeController;
+import org.consulkv.interop.takeover.Mode;
+import org.consulkv.interop.takeover.ModeController;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class AutomaticStandbyTest {
     try (var server = start()) {
       assertThat(modeController(server).mode()).isEqualTo(Mode.STANDBY);
       assertThat(modeController(server).isVisible()).isFalse();
-      server.agent.takeover().orElseThrow().choose(Mode.SERVING).join();
+      server.takeover().orElseThrow().choose(Mode.SERVING).join();
     }
     try (var server = start()) {
       assertThat(modeController(server).isVisible()).isTrue();
@@ -75,6 +75,6 @@ class AutomaticStandbyTest {
   }
 
   private static ModeController modeController(TestAgent server) {
-    return server.agent.takeover().orElseThrow().modeController();
+    return server.takeover().orElseThrow().modeController();
   }
 }

@@ -35,13 +35,14 @@ final class ConsulCaller {
   }
 
   ConsulCaller(TestAgent server) {
-    this(new ConsulMethods(server.agent).forAgents());
+    this(new ConsulMethods(server.agent, server.takeover()).forAgents());
   }
 
   /// Calls as an agent whose gossip tag has this release, such as `1.16.4`.
   ConsulCaller(TestAgent server, String release) {
     this(
-        new ConsulMethods(server.agent, _ -> ConsulRelease.parse(release).orElseThrow())
+        new ConsulMethods(
+                server.agent, server.takeover(), _ -> ConsulRelease.parse(release).orElseThrow())
             .forAgents());
   }
 

@@ -262,7 +262,7 @@ class ForwardedConsulCallsTest {
     var request = new MsgWriter().map(3).text("Op").integer(operation);
     request.text("Datacenter").text(datacenter).text("Token").text(token);
     var saved = new ByteArrayOutputStream();
-    new ConsulMethods(follower.agent)
+    new ConsulMethods(follower.agent, follower.takeover())
         .snapshots()
         .exchange(request.toBytes(), new ByteArrayInputStream(archive), _ -> saved);
     return saved.toByteArray();

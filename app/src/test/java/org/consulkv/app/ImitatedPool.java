@@ -67,7 +67,7 @@ final class ImitatedPool implements AutoCloseable {
   private GossipPool join(String ip, String build) {
     GossipPool member = member(ip, build);
     server.agent.join(member.address().toString(), false);
-    var releases = server.agent.takeover().orElseThrow().cluster().agentReleases();
+    var releases = server.takeover().orElseThrow().cluster().agentReleases();
     Await.until(() -> releases.at(ip).equals(ConsulRelease.parse(build).orElseThrow()));
     return member;
   }

@@ -106,7 +106,7 @@ class SubscriptionLimitsTest {
   void start() throws IOException {
     server = new TestAgent("");
     server.awaitRegistered();
-    var methods = new ConsulMethods(server.agent);
+    var methods = new ConsulMethods(server.agent, server.takeover());
     var api = methods.subscriptionRead();
     RpcMethods.RpcHandler counted =
         request -> {

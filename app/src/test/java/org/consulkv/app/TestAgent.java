@@ -29,6 +29,8 @@ import org.consulkv.dns.DnsServer;
 import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.http.HttpServer;
+import org.consulkv.interop.InteropExtension;
+import org.consulkv.interop.takeover.Takeover;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
@@ -99,11 +101,21 @@ final class TestAgent implements AutoCloseable {
             Extensions.ofAgent());
     http = HttpServer.start(agent);
     agent.awaitStart();
-    ConsulAgents.serve(agent);
+
     dns = DnsServer.start(agent, new SystemClock(), randomSource);
     agent.onReload(http::prepare);
     agent.onReload(watches::prepare);
     watches.prepare(config).run();
+  }
+
+  /// Empty without `consul_clients.enabled`.
+  Optional<Takeover> takeover() {
+    return agent.extensions().stream()
+        .filter(InteropExtension.class::isInstance)
+        .map(InteropExtension.class::cast)
+        .findAny()
+        .orElseThrow()
+        .takeover();
   }
 
   private LoadedConfig load() {

@@ -23,7 +23,6 @@ import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.self.AgentSelf;
-import org.consulkv.runtime.takeover.Takeover;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.log.LogStream;
@@ -139,11 +138,6 @@ public interface Agent extends AutoCloseable {
 
   /// As [ClusterLoad#report].
   CompletableFuture<ClusterLoad.Report> callers(String token);
-
-  /// Controls the use of the servers by Consul's agents; empty without `consul_clients.enabled`.
-  default Optional<Takeover> takeover() {
-    return Optional.empty();
-  }
 
   Metrics metrics();
 

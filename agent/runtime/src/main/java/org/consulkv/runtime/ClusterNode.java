@@ -43,17 +43,15 @@ import org.consulkv.runtime.diagnostics.CertificateProbe;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
+import org.consulkv.runtime.diagnostics.ForeignMembers;
 import org.consulkv.runtime.diagnostics.ServerLinks;
 import org.consulkv.runtime.diagnostics.TokenProbe;
 import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.server.ServerNode;
-import org.consulkv.runtime.takeover.ConsulAgentMonitor;
-import org.consulkv.runtime.takeover.ModeController;
-import org.consulkv.runtime.takeover.Takeover;
+import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.metrics.CounterMetric;
-import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +87,7 @@ record ClusterNode(
       AgentNetwork network,
       Metrics metrics,
       ClusterMembership cluster,
+      List<Extension> extensions,
       Consumer<? super Throwable> fatal,
       StartRollback rollback) {
     ReloadableConfig reloadable = new ReloadableConfig(config);
@@ -102,12 +101,25 @@ record ClusterNode(
                 metrics,
                 cluster,
                 ServerNode.start(
-                    config, reloadable, dependencies, metrics, cluster, fatal, rollback),
+                    config,
+                    reloadable,
+                    dependencies,
+                    metrics,
+                    cluster,
+                    parts -> prepareServer(extensions, parts),
+                    fatal,
+                    rollback),
                 reloadable,
                 tokens)
             : client(config, dependencies, network, metrics, cluster, reloadable, tokens, rollback);
     rollback.add(node.router::close);
     return node;
+  }
+
+  private static Consumer<Server> prepareServer(List<Extension> extensions, ServerParts parts) {
+    return extensions.stream()
+        .map(it -> it.prepareServer(parts))
+        .reduce(_ -> {}, Consumer::andThen);
   }
 
   private static ClusterNode server(
@@ -264,59 +276,22 @@ record ClusterNode(
         .filter(_ -> acl.enabled());
   }
 
-  private Optional<ModeController> modeController() {
-    return serverNode == null ? Optional.empty() : serverNode.modeController();
-  }
-
-  /// Assembles the operations of `consul migrate`; empty without `consul_clients.enabled`.
-  ///
-  /// @param stop ends this agent
-  Optional<Takeover> startTakeover(
-      Supplier<AgentConfig> config,
-      ClusterMembership cluster,
-      Metrics metrics,
-      Timers timers,
-      Runnable stop) {
-    return modeController()
-        .map(modeController -> {
-          Server server = server().orElseThrow();
-          var monitor = ConsulAgentMonitor.start(cluster, server, modeController, timers);
-          metrics.gauge(
-              GaugeMetric.MEMBERS_UNSUPPORTED_AGENTS, () -> monitor.findings().unsupportedAgents());
-          var takeover =
-              new Takeover(
-                  modeController,
-                  monitor,
-                  config,
-                  tls()::calls,
-                  cluster,
-                  servers,
-                  server,
-                  rpc,
-                  stop);
-          takeover.addTo(rpcMethods);
-          metrics.gauge(
-              GaugeMetric.MEMBERS_CONFLICTING_SERVERS, () -> modeController.conflicts().size());
-          return takeover;
-        });
-  }
-
   /// Assembles the probes of this agent. A server also offers them to other agents.
   Diagnostics startDiagnostics(
       Supplier<AgentConfig> config,
       ClusterMembership cluster,
       ServiceIdentities identities,
-      Optional<Takeover> takeover,
+      List<Extension> extensions,
       Clock clock) {
     var diagnostics =
         new DiagnosticsCollector(
             config,
             server(),
-            () -> modeController().map(ModeController::conflicts).orElse(List.of()),
             () ->
-                takeover
-                    .map(it -> it.monitor().findings())
-                    .orElse(ConsulAgentMonitor.Findings.NONE),
+                extensions.stream()
+                    .flatMap(it -> it.foreignMembers().stream())
+                    .findFirst()
+                    .orElse(ForeignMembers.NONE),
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
             new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));

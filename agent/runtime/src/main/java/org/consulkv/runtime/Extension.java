@@ -1,10 +1,14 @@
 package org.consulkv.runtime;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consulkv.membership.AddressFinder;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.runtime.diagnostics.ForeignMembers;
+import org.consulkv.runtime.server.ServerParts;
+import org.consulkv.server.Server;
 
 /// A feature that only some users need, such as the service mesh. It lives in `extensions/`, and an
 /// agent works without it. The program that assembles an agent creates its extensions, and passes
@@ -25,11 +29,28 @@ public interface Extension extends AutoCloseable {
     return Optional.empty();
   }
 
+  /// Called on a server before its port opens and its log starts. Use it only for what must be in
+  /// place for the first connection or the first write; everything else belongs in [#start].
+  ///
+  /// @return receives the server before it accepts a write
+  /// @throws org.consulkv.environment.AgentException if the agent must not start
+  default Consumer<Server> prepareServer(ServerParts parts) {
+    return _ -> {};
+  }
+
   /// Adds operations, capabilities and tasks to an agent that is assembled, and does not serve
   /// clients yet. Extensions start in the order of their list.
   ///
   /// @throws org.consulkv.environment.AgentException if the agent must not start
   default void start(Agent agent, Clock clock, Timers timers, RandomSource random) {}
+
+  /// Called after [#start], when a server has loaded its files; at once on a client agent.
+  default void loaded() {}
+
+  /// Returns findings for `consul doctor`, if this extension has any. Called on any thread.
+  default Optional<ForeignMembers> foreignMembers() {
+    return Optional.empty();
+  }
 
   /// Stops the tasks, before the agent's own components stop. Also called if [#start] has failed,
   /// or was not reached.

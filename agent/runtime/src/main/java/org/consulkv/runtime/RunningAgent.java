@@ -46,7 +46,6 @@ import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.self.AgentSelfBuilder;
 import org.consulkv.runtime.server.ServerHealthGauges;
-import org.consulkv.runtime.takeover.Takeover;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
 import org.consulkv.telemetry.log.LogStream;
@@ -77,7 +76,7 @@ public final class RunningAgent implements Agent {
   private final DatacenterKeyrings keyrings;
   private final Diagnostics diagnostics;
   private final ClusterLoad load;
-  private final Optional<Takeover> takeover;
+
   private final ServiceIdentities identities;
 
   private final Views views;
@@ -137,11 +136,10 @@ public final class RunningAgent implements Agent {
     leaveSequence = new LeaveSequence(node, cluster, dependencies.timers());
     keyrings = new DatacenterKeyrings(cluster, node.router(), config.node().datacenter());
     node.server().ifPresent(server -> keyrings.addTo(node.rpcMethods(), server));
-    takeover =
-        node.startTakeover(
-            this::config, cluster, metrics, dependencies.timers(), () -> ended.complete(0));
+
     diagnostics =
-        node.startDiagnostics(this::config, cluster, identities, takeover, dependencies.clock());
+        node.startDiagnostics(
+            this::config, cluster, identities, this.extensions, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
     views =
         Views.start(config, dependencies, node.operations(), cluster::size, local.state(), metrics);
@@ -203,7 +201,8 @@ public final class RunningAgent implements Agent {
             ended.complete(1);
           };
       ClusterNode node =
-          ClusterNode.start(config, dependencies, network, metrics, cluster, fatal, rollback);
+          ClusterNode.start(
+              config, dependencies, network, metrics, cluster, extensions, fatal, rollback);
       Runnable removeState =
           node.server()
               .map(server -> MemoryPlan.PROCESS.addState(server.capacity()::used))
@@ -239,7 +238,7 @@ public final class RunningAgent implements Agent {
     }
   }
 
-  /// Waits until a server has loaded its files.
+  /// Waits until a server has loaded its files, and then notifies the extensions. Call it once.
   ///
   /// @throws AgentException if they cannot be used; the agent must be closed then
   public void awaitStart() {
@@ -248,6 +247,7 @@ public final class RunningAgent implements Agent {
     } catch (CompletionException failed) {
       throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
     }
+    extensions.forEach(Extension::loaded);
   }
 
   /// A server that is in contact with its cluster keeps running: the other member took its name
@@ -347,11 +347,6 @@ public final class RunningAgent implements Agent {
   @Override
   public Diagnostics diagnostics() {
     return diagnostics;
-  }
-
-  @Override
-  public Optional<Takeover> takeover() {
-    return takeover;
   }
 
   @Override
@@ -510,7 +505,7 @@ public final class RunningAgent implements Agent {
     lastKnown.close();
     views.close();
     extensions.reversed().forEach(Extension::close);
-    takeover.ifPresent(it -> it.monitor().close());
+
     identities.close();
     local.close();
     metrics.close();

@@ -31,7 +31,6 @@ import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
 import org.consulkv.routing.router.Router;
-import org.consulkv.rpc.ForeignProtocol;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.server.CatchUpGate;
 import org.consulkv.state.Snapshot;
@@ -106,11 +105,12 @@ class RunningAgentTest {
   }
 
   @Test
-  void reservesTheFirstBytesOfConsulsProtocolBeforeItsModuleIsLoaded() {
+  void refusesToStartWithConsulClientsAndNoExtensionThatServesThem() {
     services = "consul_clients { enabled = true }";
-    try (RunningAgent agent = start()) {
-      assertThat(agent.rpc().otherProtocol()).contains(ForeignProtocol.NOT_LOADED);
-    }
+
+    assertThatThrownBy(this::start)
+        .isInstanceOf(AgentException.class)
+        .hasMessageContainingAll("consul_clients.enabled", "without the extension consul-interop");
   }
 
   @Test

@@ -55,8 +55,6 @@ import org.consulkv.cli.kv.KvSync;
 import org.consulkv.cli.kv.KvUnbind;
 import org.consulkv.cli.kv.KvWatch;
 import org.consulkv.cli.lock.Lock;
-import org.consulkv.cli.migrate.MigrateFollow;
-import org.consulkv.cli.migrate.MigrateSwitch;
 import org.consulkv.cli.operator.AutopilotGetConfig;
 import org.consulkv.cli.operator.AutopilotSetConfig;
 import org.consulkv.cli.operator.AutopilotState;
@@ -118,7 +116,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "reload" -> new Reload();
       case "snapshot decode" -> new SnapshotDecode(agent.stateReader());
       case "snapshot inspect" -> new SnapshotInspect(agent.stateReader());
-      case "migrate switch" -> MigrateSwitch.create(agent.stateReader());
+
       case "snapshot restore" -> new SnapshotRestore(agent.stateReader());
       case "snapshot save" -> new SnapshotSave();
       case "validate" -> new Validate(agent);
@@ -145,7 +143,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "keyring" -> new Keyring();
       case "lock" -> new Lock();
       case "maint" -> new Maint();
-      case "migrate follow" -> MigrateFollow.create();
+
       case "operator autopilot get-config" -> new AutopilotGetConfig();
       case "operator autopilot set-config" -> new AutopilotSetConfig();
       case "operator autopilot state" -> new AutopilotState();

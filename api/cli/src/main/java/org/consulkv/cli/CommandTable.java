@@ -95,8 +95,6 @@ final class CommandTable {
           "lock",
           "maint",
           "members",
-          "migrate follow",
-          "migrate switch",
           "monitor",
           "operator autopilot get-config",
           "operator autopilot set-config",

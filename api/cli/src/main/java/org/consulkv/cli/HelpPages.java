@@ -124,7 +124,7 @@ final class HelpPages {
       case "connect ca" -> "Configures the authority that signs certificates for services";
       case "intention" -> "Manages which services may connect to each other";
       case "kv" -> "Reads and writes keys, with their TTLs, health and history";
-      case "migrate" -> "Moves the data of a running Consul cluster to consul-kv";
+
       case "operator" -> "Inspects and repairs the group of servers";
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
       case "operator limit" -> "Limits the rates of tokens";

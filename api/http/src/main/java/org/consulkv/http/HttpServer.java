@@ -53,7 +53,6 @@ import org.consulkv.http.listener.ListenerConfig;
 import org.consulkv.http.openapi.OpenApiRoute;
 import org.consulkv.http.operator.LoadRoutes;
 import org.consulkv.http.operator.OperatorRoutes;
-import org.consulkv.http.operator.TakeoverRoutes;
 import org.consulkv.http.operator.UsageRoute;
 import org.consulkv.http.query.QueryRoutes;
 import org.consulkv.http.read.ReadHandler;
@@ -313,7 +312,7 @@ public final class HttpServer implements AutoCloseable {
             () -> agent.config().process().enableDebug(), WorkerThreads.of("diagnostics", 8))
         .addTo(routes);
     new DoctorRoutes(agent.diagnostics()).addTo(routes);
-    new TakeoverRoutes(agent.takeover()).addTo(routes);
+
     new MetricsHistoryRoute(agent.metrics()).addTo(routes);
     new MetricsStreamRoute(agent.metrics()).addTo(routes);
     AclConfig acl = agent.config().acl();

@@ -22,15 +22,16 @@ class DocumentationTest {
   private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+\\.)+[A-Z][A-Za-z]+)`");
 
   /// A package. The names of most other modules also begin keys, calls or file names.
-  private static final Pattern PACKAGE = Pattern.compile("`((?:http|server|cli)(?:\\.[a-z]+)+)`");
+  private static final Pattern PACKAGE =
+      Pattern.compile("`((?:http|server|cli|interop)(?:\\.[a-z]+)+)`");
 
   /// A path in the repository. `agent/` and `app/` also begin names of scenarios and keys.
   private static final Pattern PATH =
       Pattern.compile(
-          "(?<![\\w/.-])(?:core|api|sdk|tests|docs|examples|app/src|\\.ci)/[\\w./-]*[\\w/](?![\\w./-]*[*<])");
+          "(?<![\\w/.-])(?:core|api|extensions|sdk|tests|docs|examples|app/src|\\.ci)/[\\w./-]*[\\w/](?![\\w./-]*[*<])");
 
   /// The modules that a Maven command selects.
-  private static final Pattern MODULES = Pattern.compile(" -pl ([a-z][a-z/,]*)");
+  private static final Pattern MODULES = Pattern.compile(" -pl ([a-z][a-z/,-]*)");
 
   private static final Pattern NOTE_FOR_MAINTAINERS =
       Pattern.compile("`[A-Z]\\w*Test`|internals/adr/");

@@ -59,11 +59,12 @@ class OperationsTest {
           entry(
               "routing.acl.AclReplication",
               "connects a secondary datacenter's server to the primary"),
+          entry("interop.takeover.TakeoverSetup", "pauses writes and the expiry of sessions"),
           entry("interop.InteropExtension", "gives a server the snapshot format of Consul"),
           entry("routing.router.OperationHandler", "checks the fences of writes"),
           entry("telemetry.server.StateGauges", "counts the rows of the state for metrics"),
           entry(
-              "runtime.takeover.ConsulAgentMonitor",
+              "interop.takeover.ConsulAgentMonitor",
               "reports the unsupported proxies of Consul's agents"),
           entry("runtime.server.ServerHealthGauges", "reports the state of components as metrics"),
           entry(

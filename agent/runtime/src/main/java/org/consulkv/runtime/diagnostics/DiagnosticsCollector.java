@@ -31,7 +31,6 @@ import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Disk;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Link;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Protection;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Replica;
-import org.consulkv.runtime.takeover.ConsulAgentMonitor;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.condition.ConditionReport;
 import org.consulkv.server.cluster.operator.ScheduleStatus;
@@ -53,8 +52,7 @@ public final class DiagnosticsCollector implements Diagnostics {
 
   private final Supplier<AgentConfig> config;
   private final Optional<Server> server;
-  private final Supplier<List<String>> conflicts;
-  private final Supplier<ConsulAgentMonitor.Findings> consulAgents;
+  private final Supplier<ForeignMembers> foreignMembers;
   private final ServerLinks links;
   private final TokenProbe tokens;
   private final CertificateProbe certificates;
@@ -71,19 +69,16 @@ public final class DiagnosticsCollector implements Diagnostics {
   private long expiredServerNanos;
 
   /// @param server empty for a client agent
-  /// @param conflicts the servers of Consul that run although this one has replaced them
   public DiagnosticsCollector(
       Supplier<AgentConfig> config,
       Optional<Server> server,
-      Supplier<List<String>> conflicts,
-      Supplier<ConsulAgentMonitor.Findings> consulAgents,
+      Supplier<ForeignMembers> foreignMembers,
       ServerLinks links,
       TokenProbe tokens,
       CertificateProbe certificates) {
     this.config = config;
     this.server = server;
-    this.conflicts = conflicts;
-    this.consulAgents = consulAgents;
+    this.foreignMembers = foreignMembers;
     this.links = links;
     this.tokens = tokens;
     this.certificates = certificates;
@@ -270,6 +265,7 @@ public final class DiagnosticsCollector implements Diagnostics {
 
   private Replica replica(Server server, AgentConfig now) {
     LogStatus log = server.status();
+    ForeignMembers foreign = foreignMembers.get();
     List<String> voters =
         log.peers().stream().filter(LogStatus.Peer::voter).map(LogStatus.Peer::id).toList();
     return new Replica(
@@ -281,11 +277,9 @@ public final class DiagnosticsCollector implements Diagnostics {
         server.capacity().known(),
         server.replicas().differing(),
         now.consulClients().enabled(),
-        conflicts.get(),
-        consulAgents.get().unsupported().stream()
-            .map(it -> it.node() + ": " + it.reason())
-            .toList(),
-        consulAgents.get().strandedAgents());
+        foreign.conflicts(),
+        foreign.unsupported(),
+        foreign.stranded());
   }
 
   private static Backups backups(Server server) {

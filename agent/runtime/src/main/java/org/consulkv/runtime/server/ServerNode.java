@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.api.KvConfig;
@@ -13,7 +14,6 @@ import org.consulkv.config.security.AclConfig;
 import org.consulkv.consensus.RatisLogConfig;
 import org.consulkv.environment.AgentException;
 import org.consulkv.environment.StartRollback;
-import org.consulkv.environment.directory.DataDirectory;
 import org.consulkv.environment.directory.LostStateCheck;
 import org.consulkv.environment.directory.ServerMetadataFile;
 import org.consulkv.environment.process.AgentDependencies;
@@ -29,7 +29,6 @@ import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
 import org.consulkv.ports.rpc.RpcMethods;
-import org.consulkv.rpc.ForeignProtocol;
 import org.consulkv.rpc.RpcConnections;
 import org.consulkv.rpc.RpcLimits;
 import org.consulkv.rpc.RpcServer;
@@ -40,8 +39,6 @@ import org.consulkv.runtime.bootstrap.ServerBootstrapState;
 import org.consulkv.runtime.reload.ReloadableConfig;
 import org.consulkv.runtime.self.NodeRegistration;
 import org.consulkv.runtime.snapshot.ScheduledSnapshots;
-import org.consulkv.runtime.takeover.Mode;
-import org.consulkv.runtime.takeover.ModeController;
 import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.operator.RaftOperations;
@@ -52,7 +49,6 @@ import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerLimits;
-import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.history.HistoryRetention;
@@ -86,7 +82,6 @@ public final class ServerNode implements AutoCloseable {
   private final Optional<ScheduledSnapshots> snapshots;
   private final LeaderContactMetrics leaderContact;
   private final GracefulShutdown shutdown;
-  private final Optional<ModeController> modeController;
 
   /// The tasks that start when the log is open.
   private record LogTasks(
@@ -104,8 +99,7 @@ public final class ServerNode implements AutoCloseable {
       CompletableFuture<LogTasks> logTasks,
       Optional<ScheduledSnapshots> snapshots,
       LeaderContactMetrics leaderContact,
-      GracefulShutdown shutdown,
-      Optional<ModeController> modeController) {
+      GracefulShutdown shutdown) {
     this.rpcMethods = rpcMethods;
     this.rpc = rpc;
     this.servers = servers;
@@ -118,11 +112,11 @@ public final class ServerNode implements AutoCloseable {
 
     this.leaderContact = leaderContact;
     this.shutdown = shutdown;
-    this.modeController = modeController;
   }
 
   /// Returns before the log is [#opened].
   ///
+  /// @param extensions as `Extension.prepareServer`, for all of them
   /// @param fatal receives the error that stopped the log permanently
   /// @throws AgentException if the port is in use or the data directory cannot be used
   public static ServerNode start(
@@ -131,6 +125,7 @@ public final class ServerNode implements AutoCloseable {
       AgentDependencies dependencies,
       Metrics metrics,
       ClusterMembership cluster,
+      Function<ServerParts, Consumer<Server>> extensions,
       Consumer<? super Throwable> fatal,
       StartRollback rollback) {
     String bind = config.addresses().bind();
@@ -149,9 +144,6 @@ public final class ServerNode implements AutoCloseable {
     RpcMetrics meters = new RpcMetrics(metrics);
     RpcMethods rpcMethods = new RpcMethods(meters);
 
-    if (config.consulClients().enabled()) {
-      rpcMethods.sharePortWith(ForeignProtocol.NOT_LOADED);
-    }
     if (config.audit().enabled()) {
       rpcMethods.audit().enable();
     }
@@ -161,16 +153,13 @@ public final class ServerNode implements AutoCloseable {
     rollback.add(rpc::close);
     VerifiedServers servers = VerifiedServers.start(cluster, dependencies, rpc, rpcMethods);
     rollback.add(servers::close);
-    Optional<ModeController> modeController =
-        config.consulClients().enabled()
-            ? Optional.of(
-                new ModeController(
-                    cluster,
-                    servers,
-                    dependencies.identity().directory().map(DataDirectory::path),
-                    config.consulClients().standby(),
-                    dependencies.timers()))
-            : Optional.empty();
+    Consumer<Server> extend =
+        extensions.apply(new ServerParts(config, dependencies, cluster, servers, rpc, rpcMethods));
+    if (config.consulClients().enabled() && rpcMethods.otherProtocol().isEmpty()) {
+      throw new AgentException(
+          "consul_clients.enabled is set, but this agent runs without the extension"
+              + " consul-interop");
+    }
 
     RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
     if (port != null) {
@@ -197,10 +186,7 @@ public final class ServerNode implements AutoCloseable {
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc, limit);
     rollback.add(server::close);
     ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
-    modeController.ifPresent(it -> {
-      server.writes().pauseWhile(() -> it.mode() == Mode.PAUSED);
-      it.onHandover(server.capability(Sessions.class)::suspendExpiry);
-    });
+    extend.accept(server);
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()
         .onLeadership(leads -> {
@@ -241,8 +227,7 @@ public final class ServerNode implements AutoCloseable {
             logTasks,
             snapshots(config, dependencies, metrics, server),
             LeaderContactMetrics.start(server, metrics, dependencies.timers()),
-            new GracefulShutdown(server, gate, dependencies.timers()),
-            modeController);
+            new GracefulShutdown(server, gate, dependencies.timers()));
     rollback.add(node::stopTasks);
     return node;
   }
@@ -457,11 +442,6 @@ public final class ServerNode implements AutoCloseable {
     return servers;
   }
 
-  /// Empty without `consul_clients.enabled`.
-  public Optional<ModeController> modeController() {
-    return modeController;
-  }
-
   /// For calls to other agents.
   public RpcClient rpc() {
     return rpc;
@@ -481,7 +461,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void stopTasks() {
-    modeController.ifPresent(ModeController::close);
+
     leaderContact.close();
     snapshots.ifPresent(ScheduledSnapshots::close);
     // RunningAgent.awaitStart reports a failure.

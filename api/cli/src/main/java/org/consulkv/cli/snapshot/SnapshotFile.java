@@ -26,7 +26,7 @@ import org.consulkv.cli.json.JsonReader;
 /// `SHA256SUMS`. Verifies the checksums.
 ///
 /// Threading: confined to one thread.
-final class SnapshotFile {
+public final class SnapshotFile {
   private static final Set<String> REQUIRED = Set.of("meta.json", "state.bin", "SHA256SUMS");
   private static final int SHORTEST = 10;
   private static final long LONGEST_TEXT = 1 << 20;
@@ -42,14 +42,14 @@ final class SnapshotFile {
   }
 
   /// Receives the content of `state.bin`. The part that it does not read is skipped.
-  interface StateSink {
+  public interface StateSink {
     void accept(InputStream state) throws IOException;
   }
 
   /// Reads an archive from start to end.
   ///
   /// @return the content of `meta.json`
-  static JsonObject read(InputStream archive, StateSink sink) throws IOException {
+  public static JsonObject read(InputStream archive, StateSink sink) throws IOException {
     return read(archive, sink, true);
   }
 

@@ -3,8 +3,8 @@ package org.consulkv.interop.rpc;
 import org.consulkv.interop.rpc.method.ConsulMethods;
 import org.consulkv.interop.rpc.subscribe.Subscriptions;
 import org.consulkv.interop.rpc.transport.ConsulProtocol;
+import org.consulkv.interop.takeover.ModeController;
 import org.consulkv.runtime.Agent;
-import org.consulkv.runtime.takeover.ModeController;
 
 /// Assembles the front end for Consul's client agents.
 public final class ConsulRpcServer {
@@ -12,7 +12,7 @@ public final class ConsulRpcServer {
 
   /// Makes the server port accept Consul's protocol, and the certificates of Consul's agents, until
   /// the agent stops. Call it on a server.
-  public static void start(Agent agent, ConsulMethods methods) {
+  public static void start(Agent agent, ConsulMethods methods, ModeController modeController) {
     agent.tls().trustAgents(agent.identities()::certifiesAgent);
     var subscriptions = new Subscriptions(agent, methods.subscriptionRead(), methods.peeringRead());
     var protocol =
@@ -21,7 +21,7 @@ public final class ConsulRpcServer {
             methods.forAgents(),
             methods.snapshots(),
             subscriptions::serve);
-    ModeController modeController = agent.takeover().orElseThrow().modeController();
+
     agent.rpc().sharePortWith(new VisibleProtocol(protocol, modeController));
     modeController.open();
   }

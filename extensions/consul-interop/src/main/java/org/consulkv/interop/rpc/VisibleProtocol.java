@@ -4,9 +4,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import org.consulkv.interop.takeover.ModeController;
 import org.consulkv.rpc.ForeignConnection;
 import org.consulkv.rpc.ForeignProtocol;
-import org.consulkv.runtime.takeover.ModeController;
 
 /// Keeps connections in Consul's protocol only while this server is visible. A tag is not enough:
 /// an agent keeps using a server whose tags have changed.

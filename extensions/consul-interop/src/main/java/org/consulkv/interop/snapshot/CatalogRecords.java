@@ -1,7 +1,7 @@
 package org.consulkv.interop.snapshot;
 
 import java.util.Optional;
-import org.consulkv.base.release.ConsulFeature;
+import org.consulkv.interop.support.ConsulFeature;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.Snapshot;

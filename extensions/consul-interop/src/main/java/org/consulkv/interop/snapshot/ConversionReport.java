@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.consulkv.base.release.ConsulFeature;
+import org.consulkv.interop.support.ConsulFeature;
 
 /// Lists the included and the omitted parts of a conversion from or to Consul's format, with
 /// reasons. It contains no secrets.

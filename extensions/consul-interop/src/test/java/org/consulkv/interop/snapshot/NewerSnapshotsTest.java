@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.release.ConsulFeature;
-import org.consulkv.base.release.ConsulFeature.Use;
+import org.consulkv.interop.support.ConsulFeature;
+import org.consulkv.interop.support.ConsulFeature.Use;
 import org.junit.jupiter.api.Test;
 
 /// Previews records with the fields of Consul 1.11 to 1.21. They are imitated, not recorded.

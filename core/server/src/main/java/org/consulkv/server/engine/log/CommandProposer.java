@@ -59,7 +59,6 @@ public final class CommandProposer {
   public static final Supplier<String> NO_AUTHOR = () -> "";
 
   private static final int MAX_ATTEMPTS = 8;
-  private static final String PAUSED = "writes are paused for the switch to the servers of Consul";
 
   private final Supplier<Snapshot> snapshots;
   private final MemoryGuard memory;
@@ -69,7 +68,9 @@ public final class CommandProposer {
   private final LeaderRetry withoutWaiting;
   private final CommandQueue queue;
   private final boolean automatic;
-  private final AtomicReference<@Nullable BooleanSupplier> paused;
+  private final AtomicReference<@Nullable Pause> paused;
+
+  private record Pause(BooleanSupplier condition, String reason) {}
 
   public CommandProposer(
       ReplicatedLog<Outcome> log,
@@ -104,15 +105,17 @@ public final class CommandProposer {
 
   /// Returns a proposer that marks its commands as automatic, as [#proposeAsLeader] does. Use it
   /// for commands that agents repeat if their effect is lost. Unlike a client's write, such a
-  /// command does not prevent the next copy from a followed cluster from replacing the state.
+  /// command is no change that a conditional restore (`RestoreCommand.Copy`) has to preserve.
   public CommandProposer automatic() {
     return new CommandProposer(this);
   }
 
   /// Acknowledges no command of a client while the condition holds. A snapshot that is taken after
   /// it has begun to hold on all servers therefore has every acknowledged write.
-  public void pauseWhile(BooleanSupplier condition) {
-    paused.set(condition);
+  ///
+  /// @param reason the message of the error that the clients get
+  public void pauseWhile(BooleanSupplier condition, String reason) {
+    paused.set(new Pause(condition, reason));
   }
 
   /// Whether another server leads, so that waiting for this one to lead is useless.
@@ -141,9 +144,9 @@ public final class CommandProposer {
       Command command, CallerId caller, Supplier<String> author, List<Ownership> owners) {
     Command logged = owners.isEmpty() ? command : new AuthorizedCommand(command, owners);
 
-    BooleanSupplier pause = paused.get();
-    if (pause != null && pause.getAsBoolean()) {
-      return CompletableFuture.failedFuture(new ApiException(ErrorKind.OVERLOADED, PAUSED));
+    Pause pause = paused.get();
+    if (pause != null && pause.condition().getAsBoolean()) {
+      return CompletableFuture.failedFuture(new ApiException(ErrorKind.OVERLOADED, pause.reason()));
     }
     Bytes encoded;
     long bytes;
@@ -165,10 +168,10 @@ public final class CommandProposer {
     return pause == null ? outcome : outcome.thenApply(it -> unlessPaused(pause, it));
   }
 
-  private static Outcome unlessPaused(BooleanSupplier pause, Outcome outcome) {
-    if (pause.getAsBoolean()) {
+  private static Outcome unlessPaused(Pause pause, Outcome outcome) {
+    if (pause.condition().getAsBoolean()) {
       throw new ApiException(
-          ErrorKind.UNKNOWN_OUTCOME, PAUSED + "; this one may have been applied");
+          ErrorKind.UNKNOWN_OUTCOME, pause.reason() + "; this one may have been applied");
     }
     return outcome;
   }

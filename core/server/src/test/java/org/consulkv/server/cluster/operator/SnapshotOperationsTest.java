@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,6 +146,31 @@ class SnapshotOperationsTest {
         .isInstanceOf(ApiException.class);
     assertThat(value("a")).isEqualTo("2");
     assertThat(node.store.snapshot().index()).isEqualTo(index);
+  }
+
+  @Test
+  void refusesToSaveInAForeignFormatWithoutAnExtension() {
+    var save =
+        node.server.gateway().execute(Envelope.ofSystem(), new SnapshotOperations.Save("consul"));
+
+    assertThatThrownBy(save::join)
+        .cause()
+        .isInstanceOf(ApiException.class)
+        .hasMessage("format must be native: this server has no extension for others");
+  }
+
+  @Test
+  void refusesToRestoreAForeignFormatWithoutAnExtension() throws IOException {
+    node.put("a", "1");
+    SnapshotOperations snapshots = node.server.capability(SnapshotOperations.class);
+
+    try (InputStream archive =
+        Files.newInputStream(Path.of("../../tests/conformance/snapshots/consul-1.10.12.snap"))) {
+      assertThatThrownBy(() -> snapshots.restore(Caller.SYSTEM, archive, spool, false))
+          .isInstanceOf(ApiException.class)
+          .hasMessage("failed to restore the snapshot: not a consul-kv snapshot");
+    }
+    assertThat(value("a")).isEqualTo("1");
   }
 
   @Test

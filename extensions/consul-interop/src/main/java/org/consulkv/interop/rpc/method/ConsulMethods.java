@@ -12,6 +12,11 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.msgpack.MsgWriter;
 import org.consulkv.base.release.ConsulRelease;
 import org.consulkv.interop.rpc.transport.Snapshots;
+import org.consulkv.interop.takeover.ConsulCalls;
+import org.consulkv.interop.takeover.ConsulCalls.ConsulCall;
+import org.consulkv.interop.takeover.ConsulCalls.ConsulReply;
+import org.consulkv.interop.takeover.ModeController;
+import org.consulkv.interop.takeover.Takeover;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.membership.pool.AgentReleases;
 import org.consulkv.ports.AsyncErrors;
@@ -21,11 +26,6 @@ import org.consulkv.ports.rpc.RpcMethods.RpcHandler;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.runtime.Agent;
-import org.consulkv.runtime.takeover.ConsulCalls;
-import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
-import org.consulkv.runtime.takeover.ConsulCalls.ConsulReply;
-import org.consulkv.runtime.takeover.ModeController;
-import org.consulkv.runtime.takeover.Takeover;
 
 /// All methods that a connection in Consul's protocol can reach, also through another server.
 ///
@@ -49,23 +49,27 @@ public final class ConsulMethods {
   private static final Bytes PONG = new MsgWriter().map(0).toBytes();
 
   private final Agent agent;
+  private final Optional<ModeController> modeController;
   private final Methods methods;
   private final SnapshotMethod snapshots;
 
   /// @param agent a server
-  public ConsulMethods(Agent agent) {
+  /// @param takeover empty without `consul_clients.enabled`
+  public ConsulMethods(Agent agent, Optional<Takeover> takeover) {
     this(
         agent,
+        takeover,
         peer ->
-            agent
-                .takeover()
+            takeover
                 .map(it -> it.cluster().agentReleases().at(peer.ip()))
                 .orElse(AgentReleases.UNKNOWN));
   }
 
   /// @param releases returns the oldest release that a calling agent may have
-  public ConsulMethods(Agent agent, Function<RpcPeer, ConsulRelease> releases) {
+  public ConsulMethods(
+      Agent agent, Optional<Takeover> takeover, Function<RpcPeer, ConsulRelease> releases) {
     this.agent = agent;
+    modeController = takeover.map(Takeover::modeController);
     methods = new Methods(agent, releases);
     snapshots = new SnapshotMethod(methods);
     KvMethods.addTo(methods);
@@ -96,7 +100,7 @@ public final class ConsulMethods {
   /// Returns the methods under Consul's names, such as `KVS.Get`. A handler takes the MessagePack
   /// body of a request, and returns that of the reply.
   public RpcMethods forAgents() {
-    Optional<ModeController> modeController = agent.takeover().map(Takeover::modeController);
+
     RpcMethods.Decorator arrivals =
         (name, handler) -> {
           RpcHandler measured = agent.rpc().decorator().decorate(name, handler);

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.interop.rpc.wire.WireEncoder;
+import org.consulkv.interop.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.membership.coordinate.DatacenterCoordinates;
-import org.consulkv.runtime.takeover.ConsulCalls.ConsulCall;
 import org.consulkv.server.discovery.overview.Usage;
 import org.consulkv.server.format.json.JsonType.Writer;
 

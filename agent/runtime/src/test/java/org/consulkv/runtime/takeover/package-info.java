@@ -1,5 +1,0 @@
-/// Tests of the replacement of the servers of Consul.
-@NullMarked
-package org.consulkv.runtime.takeover;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,242 @@
+package org.consulkv.interop.migrate;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.consulkv.base.text.GoDuration;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.Progress;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.snapshot.ImportReport;
+
+/// Copies snapshots from the old cluster to the new one.
+///
+/// It copies whole snapshots, because Consul has no stream of changes, and replaying them through
+/// the API would change ids and indexes. It never writes to the old cluster.
+///
+/// Threading: confined to one thread.
+final class Follower {
+  /// The answer for a missing key has the index of the whole key-value store.
+  private static final String KEYS = "/v1/kv/consul-migrate/no-such-key";
+
+  /// Queries that together report the indexes of the copied tables.
+  private static final List<String> PROBES =
+      List.of(
+          KEYS,
+          "/v1/catalog/nodes",
+          "/v1/catalog/services",
+          "/v1/health/state/warning",
+          "/v1/query",
+          "/v1/config/proxy-defaults",
+          "/v1/connect/intentions",
+          "/v1/acl/tokens",
+          "/v1/acl/policies",
+          "/v1/acl/roles",
+          "/v1/acl/auth-methods",
+          "/v1/acl/binding-rules");
+
+  private final Client source;
+  private final String sourceToken;
+  private final Terminal terminal;
+  private final Set<String> reported = new HashSet<>();
+  private Client target;
+  private List<String> copiedIndexes = List.of();
+  private String snapshotIndex = "";
+
+  /// Whether the next copy may discard changes of the new cluster; true only for the first.
+  private boolean overwriting;
+
+  /// The new cluster has all changes that the old one had at this time.
+  private long currentAsOfNanos = System.nanoTime();
+
+  Follower(Client source, String sourceToken, Client target, Terminal terminal) {
+    this.source = source;
+    this.sourceToken = sourceToken;
+    this.target = target;
+    this.terminal = terminal;
+  }
+
+  /// Protects against mixed-up addresses, and against a second run after the switch.
+  void requireUsableTarget(boolean overwrite) {
+    String leader = source.get("/v1/status/leader").sendOk().text().strip();
+    selectToken();
+    if (leader.equals(target.get("/v1/status/leader").sendOk().text().strip())) {
+      throw new CommandError(
+          "-from and -http-addr must belong to different clusters, but both have the leader "
+              + leader);
+    }
+    if (hasAccessControl(source, "old cluster in CONSUL_FROM_TOKEN")
+        && !hasAccessControl(target, "new cluster in CONSUL_HTTP_TOKEN")) {
+      throw new CommandError(
+          "The old cluster uses access control; enable it in the new one, or anybody could read the"
+              + " copy");
+    }
+    overwriting = overwrite;
+    if (!overwrite && hasData(target)) {
+      throw new CommandError(
+          "The new cluster has keys or services; use -overwrite to replace its state");
+    }
+  }
+
+  /// Whether a cluster has keys or services.
+  static boolean hasData(Client cluster) {
+    try (Response keys = cluster.get("/v1/kv/").param("keys", "").param("separator", "/").send()) {
+      if (keys.status() != 200 && keys.status() != 404) {
+        throw keys.unexpected();
+      }
+      return !JsonObject.listOf(keys.status() == 200 ? keys.json() : null).isEmpty()
+          || !ClusterComparison.serviceNames(cluster).isEmpty();
+    }
+  }
+
+  private static boolean hasAccessControl(Client client, String tokenHint) {
+    try (Response response = client.get("/v1/acl/policies").send()) {
+      if (response.status() == 403) {
+        throw new CommandError("Permission denied: provide a management token of the " + tokenHint);
+      }
+      return ClusterComparison.hasContent(response);
+    }
+  }
+
+  /// A copy replaces the tokens of the new cluster by those of the old one.
+  private void selectToken() {
+    try (Response response = target.get("/v1/acl/policies").send()) {
+      if (response.status() == 403 && !sourceToken.isEmpty()) {
+        target = target.withToken(sourceToken);
+      }
+    }
+  }
+
+  /// Copies the state if it has changed, and prints the lag.
+  void catchUp() {
+    long startNanos = System.nanoTime();
+    if (sourceIndexes().equals(copiedIndexes)) {
+      currentAsOfNanos = startNanos;
+      terminal.print("Up to date: index=" + snapshotIndex + " lag=0s");
+    } else {
+      copy();
+    }
+  }
+
+  void copy() {
+    long startNanos = System.nanoTime();
+    List<String> indexes = sourceIndexes();
+    try (Progress progress = terminal.progress();
+        FileChannel file = TemporaryFile.open();
+        Response snapshot = requestSnapshot(progress)) {
+      long bytes =
+          progress
+              .reading("Downloading", snapshot.body(), Progress.UNKNOWN)
+              .transferTo(Channels.newOutputStream(file));
+      InputStream copy =
+          progress.reading("Uploading", Channels.newInputStream(file.position(0)), bytes);
+      progress.then("Restoring");
+      upload(copy, bytes);
+      snapshotIndex = snapshot.header("X-Consul-Index");
+      String omitted = snapshot.header("X-Consul-Snapshot-Omitted");
+      if (!omitted.isEmpty() && reported.add(omitted.replaceAll("\\d", ""))) {
+        terminal.error("Warning: the snapshot omits " + omitted);
+      }
+    } catch (IOException e) {
+      throw new ClientError(
+          "failed to download the snapshot of the old cluster: " + e.getMessage());
+    }
+    terminal.print("Copied: index=" + snapshotIndex + " lag=" + lag());
+    copiedIndexes = indexes;
+    currentAsOfNanos = startNanos;
+  }
+
+  private Response requestSnapshot(Progress progress) {
+    progress.step("Waiting for the snapshot");
+    return source.get("/v1/snapshot").param("format", "consul").sendOk();
+  }
+
+  private void upload(InputStream snapshot, long bytes) {
+    selectToken();
+    try (Response response =
+        target
+            .put("/v1/snapshot/follow")
+            .param("overwrite", String.valueOf(overwriting))
+            .body(snapshot, bytes)
+            .send()) {
+      if (response.status() == 409) {
+        throw new CommandError(
+            "Stopped: "
+                + response.text().strip()
+                + ". Repeat these changes in the old cluster if you need them, then start again"
+                + " with -overwrite.");
+      }
+      if (response.status() == 404 || response.status() == 405) {
+        throw new CommandError(
+            "The agent at -http-addr cannot follow: it must be an agent of consul-kv");
+      }
+      if (response.status() != 200) {
+        throw response.unexpected();
+      }
+      if (!(response.json() instanceof JsonObject report)) {
+        throw new ClientError("the new cluster did not answer with a report");
+      }
+      new ImportReport(
+              unreported(report.object("Included")),
+              unreported(report.object("Omitted")),
+              List.of())
+          .print(terminal);
+    }
+    overwriting = false;
+    selectToken();
+  }
+
+  private Map<String, Long> unreported(JsonObject counts) {
+    Map<String, Long> lines = new LinkedHashMap<>();
+    for (String what : counts.names()) {
+      if (reported.add(what)) {
+        lines.put(what, counts.number(what));
+      }
+    }
+    return lines;
+  }
+
+  /// The upper bound of the time for which a change has been waiting to be copied.
+  String lag() {
+    return GoDuration.format(
+        Duration.ofNanos(System.nanoTime() - currentAsOfNanos).truncatedTo(ChronoUnit.MILLIS));
+  }
+
+  /// Compares both clusters, prints the result, and returns whether they are equal.
+  boolean verify() {
+    try (Progress progress = terminal.progress()) {
+      return new ClusterComparison(source, target, terminal, progress).run();
+    }
+  }
+
+  /// Whether keys of the old cluster changed since the last copy started.
+  boolean hasNewKeyWrites() {
+    return !index(source, KEYS).equals(copiedIndexes.getFirst());
+  }
+
+  private List<String> sourceIndexes() {
+    return PROBES.stream().map(path -> index(source, path)).toList();
+  }
+
+  /// Empty for a table of a disabled feature.
+  private static String index(Client client, String path) {
+    try (Response response = client.get(path).send()) {
+      return ClusterComparison.hasContent(response) || response.status() == 404
+          ? response.header("X-Consul-Index")
+          : "";
+    }
+  }
+}

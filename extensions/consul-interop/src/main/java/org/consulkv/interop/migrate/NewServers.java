@@ -1,0 +1,75 @@
+package org.consulkv.interop.migrate;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.json.JsonObject;
+
+/// The servers of consul-kv, through the API of one of them.
+///
+/// Threading: confined to one thread.
+final class NewServers {
+  static final String PATH = "/v1/operator/consul-clients";
+
+  private final String oldToken;
+  private final Client configured;
+  private Client api;
+
+  NewServers(Client api, String oldToken) {
+    this.api = api;
+    configured = api;
+    this.oldToken = oldToken;
+    selectToken();
+  }
+
+  /// A restore replaces the tokens of these servers by those in the snapshot.
+  void selectToken() {
+    try (Response response = configured.get("/v1/acl/policies").send()) {
+      api =
+          response.status() == 403 && !oldToken.isEmpty()
+              ? configured.withToken(oldToken)
+              : configured;
+    }
+  }
+
+  /// Replaces the state of these servers.
+  void restore(FileChannel snapshot, boolean force) throws IOException {
+    Requests.upload(api.put("/v1/snapshot").param("force", String.valueOf(force)), snapshot);
+    selectToken();
+  }
+
+  Client api() {
+    return api;
+  }
+
+  JsonObject status() {
+    return Requests.object(api.get(PATH));
+  }
+
+  /// The names of Consul's servers that are alive in the pool, and not known to have stopped.
+  List<String> runningOldServers() {
+    return status().objects("ConsulServers").stream()
+        .filter(server -> server.isTrue("Running"))
+        .map(server -> server.text("Node"))
+        .toList();
+  }
+
+  /// Makes the agents forget those of Consul's servers that have stopped.
+  void announceStopped() {
+    api.put(PATH + "/stopped").sendOk().close();
+  }
+
+  /// Sets the mode, and waits until every server has adopted it.
+  void setMode(String mode, Duration limit) {
+    api.put(PATH).param("mode", mode).sendOk().close();
+    Requests.await(
+        limit,
+        "for all new servers to adopt the mode " + mode,
+        () ->
+            status().objects("Servers").stream()
+                .allMatch(server -> server.object("State").text("Mode").equals(mode)));
+  }
+}

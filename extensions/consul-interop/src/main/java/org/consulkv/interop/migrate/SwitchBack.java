@@ -1,0 +1,97 @@
+package org.consulkv.interop.migrate;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.base.text.AddressFormat;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.TemporaryFile;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
+
+/// Replaces our servers by those of Consul, which run outside the pool until they have the state.
+///
+/// Threading: confined to one thread.
+///
+/// @param limit for each wait
+record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Duration limit) {
+  /// Changes nothing.
+  ///
+  /// @throws CommandError if the switch must not start
+  void check() throws IOException {
+    JsonObject status = ours.status();
+    var checks = new SwitchChecks(old, ours.api(), status);
+    checks.require(
+        !status.text("Mode").equals("standby"), "the servers of consul-kv are in standby");
+    checks.require(
+        status.objects("ConsulServers").isEmpty(),
+        "servers of Consul are in the pool; start them with another gossip key");
+    List<String> named = old.stream().map(OldServer::name).toList();
+    for (JsonObject member : Requests.objects(leader().api().get("/v1/agent/members"))) {
+      checks.require(
+          member.number("Status") != 1 || named.contains(member.text("Name")),
+          "-from lacks " + member.text("Name") + ", which is in the pool of Consul's servers");
+    }
+    checks.pass();
+    try (FileChannel file = TemporaryFile.open()) {
+      String omitted = export(file);
+      if (!omitted.isEmpty()) {
+        terminal.error("Warning: the snapshot omits " + omitted);
+      }
+    }
+  }
+
+  /// Saves the state for the oldest release among Consul's servers, and returns what it omits.
+  private String export(FileChannel file) throws IOException {
+    int minor = old.stream().mapToInt(OldServer::minorRelease).min().orElseThrow();
+    return Requests.download(
+        ours.api().get("/v1/snapshot").param("format", "consul-1." + minor + "-detached"), file);
+  }
+
+  private OldServer leader() {
+    return new OldCluster(old, limit).leader();
+  }
+
+  /// @param token of the restored state
+  void move(String token) throws IOException {
+    JsonObject self = Requests.object(ours.api().get("/v1/agent/self")).object("Member");
+    String entry = AddressFormat.hostPort(self.text("Addr"), (int) self.number("Port"));
+    boolean encrypted = old.getFirst().settings().isTrue("GossipEncrypted");
+    List<String> keys =
+        encrypted ? Requests.keyring(ours.api(), limit).object("PrimaryKeys").names() : List.of();
+    List<JsonObject> servers = ours.status().objects("Servers");
+    Client leader = leader().api();
+    terminal.print(
+        "If this command ends before it prints \"Restored\", run it again, or resume with PUT "
+            + NewServers.PATH
+            + "?mode=serving.");
+    long pausedNanos = System.nanoTime();
+    ours.setMode("paused", limit);
+    try (FileChannel file = TemporaryFile.open()) {
+      String _ = export(file);
+      Requests.upload(leader.put("/v1/snapshot"), file);
+    }
+    terminal.print(
+        "Restored the state in Consul. If this command ends early, finish as the page \"Migration"
+            + " in detail\" says under \"Return to Consul's servers\".");
+    Client consul = token.isEmpty() ? leader : leader.withToken(token);
+    for (String key : keys) {
+      Requests.changeKey(consul, "POST", key, limit);
+      Requests.changeKey(consul, "PUT", key, limit);
+    }
+    for (OldServer server : old) {
+      Client api = token.isEmpty() ? server.api() : server.api().withToken(token);
+      api.put("/v1/agent/join/" + entry).sendOk().close();
+    }
+    terminal.print("Switched back: pause=" + Requests.since(pausedNanos));
+    ours.api().delete(NewServers.PATH).sendOk().close();
+    for (JsonObject server : servers) {
+      Requests.send(
+          consul.put("/v1/catalog/deregister"), new JsonObject().put("Node", server.text("Node")));
+    }
+    terminal.print("The servers of consul-kv leave the pool and stop");
+    terminal.print(
+        "Let retry_join of all agents name Consul's servers, before one of them restarts.");
+  }
+}
