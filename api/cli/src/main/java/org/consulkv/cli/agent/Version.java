@@ -2,7 +2,6 @@ package org.consulkv.cli.agent;
 
 import java.util.List;
 import org.consulkv.base.release.Release;
-import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
@@ -10,6 +9,8 @@ import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.json.JsonWriter;
 
 /// `consul version`, also `consul -v` and `consul --version`.
 public final class Version extends Command {
@@ -53,18 +54,15 @@ public final class Version extends Command {
   }
 
   private String json() {
-    return "{\"Version\":"
-        + Quoting.go(version.number())
-        + ",\"Revision\":"
-        + Quoting.go(version.release().commit())
-        + ",\"Product\":"
-        + Quoting.go(Release.PRODUCT)
-        + ",\"Release\":"
-        + Quoting.go(version.release().number())
-        + ",\"Commit\":"
-        + Quoting.go(version.release().commit())
-        + ",\"BuildDate\":"
-        + Quoting.go(version.release().date())
-        + ",\"Prerelease\":\"\",\"RPC\":{\"Default\":2,\"Min\":2,\"Max\":3}}";
+    return JsonWriter.compact(
+        new JsonObject()
+            .put("Version", version.number())
+            .put("Revision", version.release().commit())
+            .put("Product", Release.PRODUCT)
+            .put("Release", version.release().number())
+            .put("Commit", version.release().commit())
+            .put("BuildDate", version.release().date())
+            .put("Prerelease", "")
+            .put("RPC", new JsonObject().put("Default", 2).put("Min", 2).put("Max", 3)));
   }
 }

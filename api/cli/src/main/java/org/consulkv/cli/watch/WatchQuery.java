@@ -151,7 +151,8 @@ public final class WatchQuery {
     result.write('\n');
   }
 
-  /// Copies the body without the white space between its values.
+  /// Copies the body without the white space between its values. A parser would hold each string in
+  /// memory, in all watches of an agent at once, and would change the escapes.
   private static void receiveCompact(Response response, WatchResult result) throws IOException {
     byte[] part = new byte[8192];
     boolean inString = false;
