@@ -1,8 +1,8 @@
 /// The `consul` command line. [org.consulkv.cli.CommandTable] lists all commands.
 ///
-/// A command has some tens of milliseconds, which one library such as picocli, Jackson or
-/// `java.net.http` can use up. So this module parses flags, HTTP and JSON itself, and the code that
-/// runs for `kv get` avoids lambdas, streams, `String.format`, regular expressions, pattern
+/// A command has some tens of milliseconds, and picocli, Jackson and `java.net.http` would each add
+/// tens or hundreds (ADR 0410). So this module parses flags, HTTP and JSON itself, and the code
+/// that runs for `kv get` avoids lambdas, streams, `String.format`, regular expressions, pattern
 /// switches and `java.time`.
 ///
 /// Results, exit statuses and the phrases that scripts look for equal those of Consul, oddities

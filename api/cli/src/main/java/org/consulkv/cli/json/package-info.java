@@ -1,5 +1,5 @@
-/// A small JSON parser and writer. It loads only a few classes, so that commands start fast, and
-/// its errors have the wording of Go's `encoding/json`.
+/// A small JSON parser and writer, whose layout, escapes and errors are those of Go's
+/// `encoding/json`. With `jackson-core`, `kv get` takes a third longer (ADR 0410).
 @NullMarked
 package org.consulkv.cli.json;
 
