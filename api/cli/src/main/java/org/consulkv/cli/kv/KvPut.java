@@ -1,6 +1,7 @@
 package org.consulkv.cli.kv;
 
 import java.util.List;
+import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;

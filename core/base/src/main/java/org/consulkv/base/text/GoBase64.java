@@ -1,11 +1,11 @@
-package org.consulkv.cli.kv;
+package org.consulkv.base.text;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
 
 /// Decodes Base64. For invalid input, it returns the bytes before the error and the error in Go's
 /// wording.
-final class GoBase64 {
+public final class GoBase64 {
   private final byte[] bytes;
   private final String error;
 
@@ -15,7 +15,7 @@ final class GoBase64 {
   }
 
   /// Decodes a text and ignores line breaks.
-  static GoBase64 decode(byte[] text) {
+  public static GoBase64 decode(byte[] text) {
     if (text.length % 4 != 0) { // the JDK would accept missing padding
       return decodeByCharacter(text);
     }
@@ -86,12 +86,12 @@ final class GoBase64 {
     return c == '+' ? 62 : c == '/' ? 63 : -1;
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return bytes.clone();
   }
 
   /// The error, or an empty string for valid input.
-  String error() {
+  public String error() {
     return error;
   }
 }
