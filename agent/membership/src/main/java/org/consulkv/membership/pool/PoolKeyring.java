@@ -1,10 +1,11 @@
 package org.consulkv.membership.pool;
 
-import java.util.Base64;
-import java.util.OptionalInt;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.GoBase64;
 import org.consulkv.gossip.net.GossipPool;
 import org.consulkv.gossip.serf.KeyOperation;
 import org.consulkv.membership.pool.KeyringOperations.KeyringReport;
@@ -21,26 +22,21 @@ final class PoolKeyring {
   /// The future does not fail; errors are in the report.
   static CompletableFuture<KeyringReport> run(
       GossipPool pool, KeyringRequest request, String datacenter, boolean wan) {
-    OptionalInt fault =
-        request.action() == KeyringAction.LIST
-            ? OptionalInt.empty()
-            : Base64Error.of(request.key());
-    if (fault.isPresent()) {
-      String message = Base64Error.message(fault.getAsInt());
-      return CompletableFuture.completedFuture(KeyringReport.failed(wan, datacenter, message));
+    GoBase64 key = GoBase64.decode(request.key().getBytes(UTF_8));
+    if (request.action() != KeyringAction.LIST && !key.error().isEmpty()) {
+      return CompletableFuture.completedFuture(KeyringReport.failed(wan, datacenter, key.error()));
     }
     if (request.key().length() > MAX_KEY_LENGTH) {
       String message = "key size must be 16, 24 or 32 bytes";
       return CompletableFuture.completedFuture(KeyringReport.failed(wan, datacenter, message));
     }
-    return pool.keys(operation(request), request.relays())
+    return pool.keys(operation(request.action(), key.bytes()), request.relays())
         .thenApply(summary -> report(summary, datacenter, wan))
         .exceptionally(e -> KeyringReport.failed(wan, datacenter, String.valueOf(e.getMessage())));
   }
 
-  private static KeyOperation operation(KeyringRequest request) {
-    Bytes key = Bytes.owning(Base64.getDecoder().decode(request.key()));
-    return switch (request.action()) {
+  private static KeyOperation operation(KeyringAction action, Bytes key) {
+    return switch (action) {
       case LIST -> new KeyOperation.ListAll();
       case INSTALL -> new KeyOperation.Install(key);
       case USE -> new KeyOperation.Use(key);

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.consulkv.config.cluster.GossipConfig;
@@ -91,19 +90,6 @@ class KeyringFileTest {
           .isInstanceOf(AgentException.class)
           .hasMessageContaining("local.keyring");
     }
-  }
-
-  @Test
-  void findsBase64ErrorsAtGosPositions() {
-    assertThat(Base64Error.of(ONE)).isEmpty();
-    assertThat(Base64Error.of(OTHER)).isEmpty();
-    assertThat(Base64Error.of("")).isEmpty();
-    assertThat(Base64Error.of("x")).isEqualTo(OptionalInt.of(0));
-    assertThat(Base64Error.of("abcd!")).isEqualTo(OptionalInt.of(4));
-    assertThat(Base64Error.of("abcdab")).isEqualTo(OptionalInt.of(4));
-    assertThat(Base64Error.of("ab=")).isEqualTo(OptionalInt.of(3));
-    assertThat(Base64Error.of("a===")).isEqualTo(OptionalInt.of(1));
-    assertThat(Base64Error.of("ab==x")).isEqualTo(OptionalInt.of(4));
   }
 
   private KeyringFile file(boolean kept) {

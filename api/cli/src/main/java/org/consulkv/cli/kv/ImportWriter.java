@@ -48,7 +48,7 @@ final class ImportWriter {
       String ttl,
       @Nullable JsonObject binding) {
     JsonObject operation() {
-      JsonObject operation = KvWrite.operation(key, value.bytes(), flags, ttl);
+      JsonObject operation = KvWrite.operation(key, value.bytes().toArray(), flags, ttl);
       if (binding != null) {
         operation.object("KV").put("Binding", binding);
       }
@@ -84,7 +84,7 @@ final class ImportWriter {
     long flags = entry.find("flags") instanceof JsonNumber number ? number.toLong() : 0;
     long bytes =
         (long) key.length()
-            + value.bytes().length
+            + value.bytes().length()
             + (binding == null ? 0 : JsonWriter.compact(binding).length());
     if (batchBytes + bytes > BATCH_BYTES) {
       flush();
@@ -124,7 +124,8 @@ final class ImportWriter {
   private void writeAlone(Entry entry) {
     try {
       if (entry.inPath()) {
-        Request request = KvWrite.put(client, entry.key(), entry.value().bytes(), entry.flags());
+        Request request =
+            KvWrite.put(client, entry.key(), entry.value().bytes().toArray(), entry.flags());
         (entry.ttl().isEmpty() ? request : request.param("ttl", entry.ttl())).sendOk().close();
       } else {
         KvWrite.transaction(client, List.of(entry.operation())).sendOk().close();

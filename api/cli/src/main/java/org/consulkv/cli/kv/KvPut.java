@@ -143,7 +143,7 @@ public final class KvPut extends ClientCommand {
     if (!decoded.error().isEmpty()) {
       terminal.error("Error! Cannot base 64 decode data: " + decoded.error());
     }
-    return decoded.bytes();
+    return decoded.bytes().toArray();
   }
 
   private int checkAndSet(Request request, String key, Terminal terminal) {

@@ -2,16 +2,15 @@ package org.consulkv.base.text;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
+import org.consulkv.base.binary.Bytes;
 
 /// Decodes Base64. For invalid input, it returns the bytes before the error and the error in Go's
 /// wording.
-public final class GoBase64 {
-  private final byte[] bytes;
-  private final String error;
-
+///
+/// @param error empty for valid input
+public record GoBase64(Bytes bytes, String error) {
   private GoBase64(byte[] bytes, String error) {
-    this.bytes = bytes;
-    this.error = error;
+    this(Bytes.owning(bytes), error);
   }
 
   /// Decodes a text and ignores line breaks.
@@ -84,14 +83,5 @@ public final class GoBase64 {
       return c - '0' + 52;
     }
     return c == '+' ? 62 : c == '/' ? 63 : -1;
-  }
-
-  public byte[] bytes() {
-    return bytes.clone();
-  }
-
-  /// The error, or an empty string for valid input.
-  public String error() {
-    return error;
   }
 }

@@ -1,12 +1,13 @@
 package org.consulkv.server.format.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Base64;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.GoBase64;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.hcl.SyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -33,27 +34,11 @@ final class JsonScalars {
 
   /// Decodes base64 with padding; line breaks are ignored.
   static Bytes base64(String text) throws JsonDecodeException {
-    String digits = text.replace("\n", "").replace("\r", "");
-    try {
-      if (digits.length() % 4 == 0) {
-        return Bytes.owning(Base64.getDecoder().decode(digits));
-      }
-    } catch (IllegalArgumentException e) {
-      // refused below
+    GoBase64 decoded = GoBase64.decode(text.getBytes(UTF_8));
+    if (!decoded.error().isEmpty()) {
+      throw new JsonDecodeException(decoded.error());
     }
-    throw new JsonDecodeException("illegal base64 data at input byte " + firstIllegal(text));
-  }
-
-  private static int firstIllegal(String text) {
-    int i = 0;
-    while (i < text.length() && isDigitOrLineEnd(text.charAt(i))) {
-      i++;
-    }
-    return i;
-  }
-
-  private static boolean isDigitOrLineEnd(char c) {
-    return Ascii.isLetterOrDigit(c) || "+/\r\n".indexOf(c) >= 0;
+    return decoded.bytes();
   }
 
   /// A duration in Go's notation, or a number of nanoseconds; null for null. An empty string is
