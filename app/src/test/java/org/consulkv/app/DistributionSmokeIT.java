@@ -48,7 +48,7 @@ class DistributionSmokeIT {
           org\\.apache\\.ratis\\. | org\\.bouncycastle\\. | com\\.nimbusds\\. | databind\\.ObjectMapper
           | org\\.consulkv\\.(
               consensus\\. | interop\\.rpc\\. | runtime\\.(server | bootstrap)\\.
-              | cli\\.(kv | acl)\\.
+              | cli\\.(kv | acl)\\. | login\\.cli\\. | autojoin\\.(?!AutoJoinExtension)
               | server\\.(LeaderDuties | engine\\.log\\.Command | \\S*[a-z]Maintenance\\b)
               | state\\.(Database | store\\.(Store | Tables) | acl\\.AclCodec | \\S*Apply\\b))
           """,
