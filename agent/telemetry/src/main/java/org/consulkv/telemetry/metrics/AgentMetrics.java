@@ -46,10 +46,10 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private final String hostname;
   private final Clock clock;
   private final Timers timers;
-  private final ConcurrentMap<MeterName, Meter> counters = new ConcurrentHashMap<>();
-  private final ConcurrentMap<MeterName, Meter> samples = new ConcurrentHashMap<>();
+  private final ConcurrentMap<SeriesName, Series> counters = new ConcurrentHashMap<>();
+  private final ConcurrentMap<SeriesName, Series> samples = new ConcurrentHashMap<>();
   private final AtomicInteger meterCount = new AtomicInteger();
-  private final ConcurrentMap<MeterName, DoubleSupplier> gauges = new ConcurrentHashMap<>();
+  private final ConcurrentMap<SeriesName, DoubleSupplier> gauges = new ConcurrentHashMap<>();
   private final ConcurrentMap<GaugeMetric, Supplier<Map<String, Double>>> gaugeFamilies =
       new ConcurrentHashMap<>();
   private Instant started;
@@ -80,19 +80,19 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   @Override
   public Counter counter(CounterMetric metric, String... labels) {
-    Meter meter = meter(counters, MeterName.of(metric, labels), CounterMetric.OVERFLOW);
+    Series meter = meter(counters, SeriesName.of(metric, labels), CounterMetric.OVERFLOW);
     return meter::record;
   }
 
   @Override
   public Sample sample(SampleMetric metric, String... labels) {
-    Meter meter = meter(samples, MeterName.of(metric, labels), SampleMetric.OVERFLOW);
+    Series meter = meter(samples, SeriesName.of(metric, labels), SampleMetric.OVERFLOW);
     return meter::recordNanos;
   }
 
   @Override
   public void gauge(GaugeMetric metric, DoubleSupplier value, String... labels) {
-    gauges.put(MeterName.of(metric, labels), value);
+    gauges.put(SeriesName.of(metric, labels), value);
   }
 
   @Override
@@ -181,24 +181,24 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     return all;
   }
 
-  private Measurement measurement(MeterName series, double value, double rate) {
+  private Measurement measurement(SeriesName series, double value, double rate) {
     String plain = fullName(series);
     String name = series.metric() instanceof GaugeMetric ? gaugeName(series) : plain;
     return new Measurement(series, name, plain, value, rate);
   }
 
   @SuppressWarnings("ReferenceEquality") // compares the identity of the maps
-  private Meter meter(ConcurrentMap<MeterName, Meter> meters, MeterName key, Metric overflow) {
-    Meter known = meters.get(key);
+  private Series meter(ConcurrentMap<SeriesName, Series> meters, SeriesName key, Metric overflow) {
+    Series known = meters.get(key);
     if (known != null) {
       return known;
     }
     boolean distributed = meters == samples && config.prometheusRetention().isPositive();
     return meters.computeIfAbsent(
-        meterCount.get() < MAX_METERS ? key : MeterName.of(overflow),
+        meterCount.get() < MAX_METERS ? key : SeriesName.of(overflow),
         _ -> {
           meterCount.incrementAndGet();
-          return new Meter(distributed, meters == samples && exporter != null, clock.nanos());
+          return new Series(distributed, meters == samples && exporter != null, clock.nanos());
         });
   }
 
@@ -230,14 +230,14 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
         summaries(samples, reset));
   }
 
-  private List<Summary> summaries(ConcurrentMap<MeterName, Meter> meters, boolean reset) {
+  private List<Summary> summaries(ConcurrentMap<SeriesName, Series> meters, boolean reset) {
     List<Summary> all = new ArrayList<>();
-    for (MeterName name : shown(meters)) {
-      Meter meter = meters.get(name);
+    for (SeriesName name : shown(meters)) {
+      Series meter = meters.get(name);
       if (meter == null) {
         continue;
       }
-      Meter.Interval interval = meter.interval(reset);
+      Series.Interval interval = meter.interval(reset);
       if (interval.count() > 0) {
         all.add(interval.summary(fullName(name), name.labels(), INTERVAL));
       }
@@ -246,12 +246,12 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   /// The gauges that pass the filters and have a value, sorted.
-  private Map<MeterName, Double> readGauges() {
-    Map<MeterName, Double> values = new LinkedHashMap<>();
-    Map<MeterName, DoubleSupplier> all = new HashMap<>(gauges);
+  private Map<SeriesName, Double> readGauges() {
+    Map<SeriesName, Double> values = new LinkedHashMap<>();
+    Map<SeriesName, DoubleSupplier> all = new HashMap<>(gauges);
     gaugeFamilies.forEach((metric, family) ->
-        family.get().forEach((label, value) -> all.put(MeterName.of(metric, label), () -> value)));
-    for (MeterName name : shown(all)) {
+        family.get().forEach((label, value) -> all.put(SeriesName.of(metric, label), () -> value)));
+    for (SeriesName name : shown(all)) {
       double value = Objects.requireNonNull(all.get(name)).getAsDouble();
       if (!Double.isNaN(value)) {
         values.put(name, value);
@@ -261,7 +261,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   /// The names that pass the filters, sorted.
-  private List<MeterName> shown(Map<MeterName, ?> meters) {
+  private List<SeriesName> shown(Map<SeriesName, ?> meters) {
     return meters.keySet().stream()
         .filter(name -> passes(fullName(name)))
         .sorted(Comparator.comparing(name -> name.name() + "," + name.labels()))
@@ -269,10 +269,10 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   }
 
   /// The names for Prometheus, without metrics that were not recorded within the retention time.
-  private List<MeterName> active(ConcurrentMap<MeterName, Meter> meters) {
+  private List<SeriesName> active(ConcurrentMap<SeriesName, Series> meters) {
     return shown(meters).stream()
         .filter(name -> {
-          Meter meter = meters.get(name);
+          Series meter = meters.get(name);
           return meter != null && meter.isActive(clock.nanos(), config.prometheusRetention());
         })
         .toList();
@@ -291,7 +291,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     return pass;
   }
 
-  private String fullName(MeterName name) {
+  private String fullName(SeriesName name) {
     return prefixed(name.name());
   }
 
@@ -299,7 +299,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     return config.metricsPrefix().isEmpty() ? name : config.metricsPrefix() + "." + name;
   }
 
-  private String gaugeName(MeterName name) {
+  private String gaugeName(SeriesName name) {
     return !config.namesNode() || hostname.isEmpty()
         ? fullName(name)
         : prefixed(hostname + "." + name.name());

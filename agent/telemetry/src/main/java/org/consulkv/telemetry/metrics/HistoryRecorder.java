@@ -67,13 +67,13 @@ final class HistoryRecorder {
     }
 
     double ofMeters(
-        Duration length, Map<MeterName, Meter> counters, Map<MeterName, Meter> samples) {
+        Duration length, Map<SeriesName, Series> counters, Map<SeriesName, Series> samples) {
       double count = 0;
       double sum = 0;
-      for (Meter counter : matching(counters)) {
+      for (Series counter : matching(counters)) {
         count += counter.totalSum();
       }
-      for (Meter sample : matching(samples)) {
+      for (Series sample : matching(samples)) {
         count += (double) sample.totalCount();
         sum += sample.totalSum();
       }
@@ -84,14 +84,14 @@ final class HistoryRecorder {
       return kind == Kind.RATE ? events / (double) length.toSeconds() : mean;
     }
 
-    double ofGauges(Map<MeterName, DoubleSupplier> gauges) {
+    double ofGauges(Map<SeriesName, DoubleSupplier> gauges) {
       List<DoubleSupplier> found = matching(gauges);
       return found.isEmpty() ? Double.NaN : found.getFirst().getAsDouble();
     }
 
-    private <T> List<T> matching(Map<MeterName, T> all) {
+    private <T> List<T> matching(Map<SeriesName, T> all) {
       List<T> found = new ArrayList<>();
-      for (MeterName candidate : all.keySet()) {
+      for (SeriesName candidate : all.keySet()) {
         if (candidate.metric().equals(metric)) {
           found.add(all.get(candidate));
         }
@@ -104,9 +104,9 @@ final class HistoryRecorder {
   void record(
       Instant end,
       Duration length,
-      Map<MeterName, Meter> counters,
-      Map<MeterName, Meter> samples,
-      Map<MeterName, DoubleSupplier> gauges) {
+      Map<SeriesName, Series> counters,
+      Map<SeriesName, Series> samples,
+      Map<SeriesName, DoubleSupplier> gauges) {
     int slot = (int) (recorded++ % INTERVALS);
     epochSeconds[slot] = end.getEpochSecond();
     for (Figure figure : figures) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /// @param name with the prefix, and for a gauge with the node's name unless that is disabled
 /// @param plainName with the prefix only
 /// @param rate the share of the series' values that are sent
-record Measurement(MeterName series, String name, String plainName, double value, double rate) {
+record Measurement(SeriesName series, String name, String plainName, double value, double rate) {
   // Labels can come from requests. They must not end a field or a line.
   private static final Pattern NOT_IN_NAMES = Pattern.compile("[:|@#\\s\\p{Cntrl}]");
   private static final Pattern NOT_IN_TAGS = Pattern.compile("[,|\\p{Cntrl}]");

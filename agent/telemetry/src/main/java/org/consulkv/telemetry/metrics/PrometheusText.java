@@ -16,19 +16,19 @@ final class PrometheusText {
   private final StringBuilder out = new StringBuilder();
   private String described = "";
 
-  void gauge(String fullName, MeterName name, double value) {
+  void gauge(String fullName, SeriesName name, double value) {
     String shown = describe(fullName, name.metric(), "gauge");
     line(shown, "", name.labels(), value);
   }
 
-  void counter(String fullName, MeterName name, @Nullable Meter meter) {
+  void counter(String fullName, SeriesName name, @Nullable Series meter) {
     if (meter != null) {
       String shown = describe(fullName, name.metric(), "counter");
       line(shown, "", name.labels(), meter.totalSum());
     }
   }
 
-  void summary(String fullName, MeterName name, @Nullable Meter meter) {
+  void summary(String fullName, SeriesName name, @Nullable Series meter) {
     if (meter != null) {
       String shown = describe(fullName, name.metric(), "summary");
       for (String part : QUANTILES) {

@@ -8,9 +8,9 @@ import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// A metric's name and labels.
-record MeterName(Metric metric, Map<String, String> labels) {
+record SeriesName(Metric metric, Map<String, String> labels) {
   /// @param values one for each label of the metric, or none for a series without labels
-  static MeterName of(Metric metric, String... values) {
+  static SeriesName of(Metric metric, String... values) {
     List<String> names = metric.definition().labels();
     Invariant.check(
         values.length == 0 || values.length == names.size(), "%s has the labels %s", metric, names);
@@ -18,7 +18,7 @@ record MeterName(Metric metric, Map<String, String> labels) {
     for (int i = 0; i < values.length; i++) {
       labels.put(names.get(i), values[i]);
     }
-    return new MeterName(metric, labels);
+    return new SeriesName(metric, labels);
   }
 
   String name() {
@@ -30,7 +30,7 @@ record MeterName(Metric metric, Map<String, String> labels) {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof MeterName that
+    return other instanceof SeriesName that
         && metric.equals(that.metric)
         && labels.equals(that.labels);
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The values that were recorded for one metric, in the current interval and since the start.
 ///
 /// Threading: recording is thread-safe and contention-free; reading is guarded by [AgentMetrics].
-final class Meter {
+final class Series {
   private static final double NANOS_PER_MILLI = 1e6;
 
   private final LongAdder count = new LongAdder();
@@ -29,7 +29,7 @@ final class Meter {
 
   /// @param distributed whether to record the distribution of the values, too
   /// @param exported whether to keep single durations for [#takeUnexportedValues]
-  Meter(boolean distributed, boolean exported, long nowNanos) {
+  Series(boolean distributed, boolean exported, long nowNanos) {
     unexported = exported ? new Reservoir() : null;
     quantiles = distributed ? new Quantiles() : null;
     lastActiveNanos = nowNanos;
