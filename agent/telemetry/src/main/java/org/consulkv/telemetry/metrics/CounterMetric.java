@@ -68,145 +68,41 @@ public enum CounterMetric implements Metric {
       "Catalog requests for a service with several tags.",
       "service",
       "tags"),
-  CLIENT_API_CATALOG_DATACENTERS(
-      "client.api.catalog_datacenters",
-      "requests",
-      "Answered requests to /v1/catalog/datacenters.",
-      "node"),
-  CLIENT_API_CATALOG_DEREGISTER(
-      "client.api.catalog_deregister",
-      "requests",
-      "Answered requests to /v1/catalog/deregister.",
-      "node"),
-  CLIENT_API_CATALOG_GATEWAY_SERVICES(
-      "client.api.catalog_gateway_services",
-      "requests",
-      "Answered requests to /v1/catalog/gateway-services/.",
-      "node"),
-  CLIENT_API_CATALOG_NODE_SERVICE_LIST(
-      "client.api.catalog_node_service_list",
-      "requests",
-      "Answered requests to /v1/catalog/node-services/.",
-      "node"),
-  CLIENT_API_CATALOG_NODE_SERVICES(
-      "client.api.catalog_node_services",
-      "requests",
-      "Answered requests to /v1/catalog/node/.",
-      "node"),
-  CLIENT_API_CATALOG_NODES(
-      "client.api.catalog_nodes", "requests", "Answered requests to /v1/catalog/nodes.", "node"),
-  CLIENT_API_CATALOG_REGISTER(
-      "client.api.catalog_register",
-      "requests",
-      "Answered requests to /v1/catalog/register.",
-      "node"),
-  CLIENT_API_CATALOG_SERVICE_NODES(
-      "client.api.catalog_service_nodes",
-      "requests",
-      "Answered requests to /v1/catalog/service/.",
-      "node"),
-  CLIENT_API_CATALOG_SERVICES(
-      "client.api.catalog_services",
-      "requests",
-      "Answered requests to /v1/catalog/services.",
-      "node"),
+  CLIENT_API_CATALOG_DATACENTERS(Answers.ALL, "datacenters", "datacenters"),
+  CLIENT_API_CATALOG_DEREGISTER(Answers.ALL, "deregister", "deregister"),
+  CLIENT_API_CATALOG_GATEWAY_SERVICES(Answers.ALL, "gateway_services", "gateway-services/"),
+  CLIENT_API_CATALOG_NODE_SERVICE_LIST(Answers.ALL, "node_service_list", "node-services/"),
+  CLIENT_API_CATALOG_NODE_SERVICES(Answers.ALL, "node_services", "node/"),
+  CLIENT_API_CATALOG_NODES(Answers.ALL, "nodes", "nodes"),
+  CLIENT_API_CATALOG_REGISTER(Answers.ALL, "register", "register"),
+  CLIENT_API_CATALOG_SERVICE_NODES(Answers.ALL, "service_nodes", "service/"),
+  CLIENT_API_CATALOG_SERVICES(Answers.ALL, "services", "services"),
   CLIENT_API_ERROR_CATALOG_SERVICE_NODES(
       "client.api.error.catalog_service_nodes",
       "requests",
       "Another name of client.rpc.error.catalog_service_nodes.",
       "node"),
-  CLIENT_API_SUCCESS_CATALOG_DATACENTERS(
-      "client.api.success.catalog_datacenters",
-      "requests",
-      "Answers of /v1/catalog/datacenters with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_DEREGISTER(
-      "client.api.success.catalog_deregister",
-      "requests",
-      "Answers of /v1/catalog/deregister with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_GATEWAY_SERVICES(
-      "client.api.success.catalog_gateway_services",
-      "requests",
-      "Answers of /v1/catalog/gateway-services/ with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_NODE_SERVICE_LIST(
-      "client.api.success.catalog_node_service_list",
-      "requests",
-      "Answers of /v1/catalog/node-services/ with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_NODE_SERVICES(
-      "client.api.success.catalog_node_services",
-      "requests",
-      "Answers of /v1/catalog/node/ with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_NODES(
-      "client.api.success.catalog_nodes",
-      "requests",
-      "Answers of /v1/catalog/nodes with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_REGISTER(
-      "client.api.success.catalog_register",
-      "requests",
-      "Answers of /v1/catalog/register with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_SERVICE_NODES(
-      "client.api.success.catalog_service_nodes",
-      "requests",
-      "Answers of /v1/catalog/service/ with status 200.",
-      "node"),
-  CLIENT_API_SUCCESS_CATALOG_SERVICES(
-      "client.api.success.catalog_services",
-      "requests",
-      "Answers of /v1/catalog/services with status 200.",
-      "node"),
+  CLIENT_API_SUCCESS_CATALOG_DATACENTERS(Answers.OK, "datacenters", "datacenters"),
+  CLIENT_API_SUCCESS_CATALOG_DEREGISTER(Answers.OK, "deregister", "deregister"),
+  CLIENT_API_SUCCESS_CATALOG_GATEWAY_SERVICES(Answers.OK, "gateway_services", "gateway-services/"),
+  CLIENT_API_SUCCESS_CATALOG_NODE_SERVICE_LIST(Answers.OK, "node_service_list", "node-services/"),
+  CLIENT_API_SUCCESS_CATALOG_NODE_SERVICES(Answers.OK, "node_services", "node/"),
+  CLIENT_API_SUCCESS_CATALOG_NODES(Answers.OK, "nodes", "nodes"),
+  CLIENT_API_SUCCESS_CATALOG_REGISTER(Answers.OK, "register", "register"),
+  CLIENT_API_SUCCESS_CATALOG_SERVICE_NODES(Answers.OK, "service_nodes", "service/"),
+  CLIENT_API_SUCCESS_CATALOG_SERVICES(Answers.OK, "services", "services"),
   CLIENT_RPC(
       "client.rpc", "calls", "Calls of this client agent to servers, including refused ones."),
-  CLIENT_RPC_ERROR_CATALOG_DATACENTERS(
-      "client.rpc.error.catalog_datacenters",
-      "requests",
-      "Answers of /v1/catalog/datacenters with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_DEREGISTER(
-      "client.rpc.error.catalog_deregister",
-      "requests",
-      "Answers of /v1/catalog/deregister with status 500 or above.",
-      "node"),
+  CLIENT_RPC_ERROR_CATALOG_DATACENTERS(Answers.FAILED, "datacenters", "datacenters"),
+  CLIENT_RPC_ERROR_CATALOG_DEREGISTER(Answers.FAILED, "deregister", "deregister"),
   CLIENT_RPC_ERROR_CATALOG_GATEWAY_SERVICES(
-      "client.rpc.error.catalog_gateway_services",
-      "requests",
-      "Answers of /v1/catalog/gateway-services/ with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_NODE_SERVICE_LIST(
-      "client.rpc.error.catalog_node_service_list",
-      "requests",
-      "Answers of /v1/catalog/node-services/ with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_NODE_SERVICES(
-      "client.rpc.error.catalog_node_services",
-      "requests",
-      "Answers of /v1/catalog/node/ with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_NODES(
-      "client.rpc.error.catalog_nodes",
-      "requests",
-      "Answers of /v1/catalog/nodes with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_REGISTER(
-      "client.rpc.error.catalog_register",
-      "requests",
-      "Answers of /v1/catalog/register with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_SERVICE_NODES(
-      "client.rpc.error.catalog_service_nodes",
-      "requests",
-      "Answers of /v1/catalog/service/ with status 500 or above.",
-      "node"),
-  CLIENT_RPC_ERROR_CATALOG_SERVICES(
-      "client.rpc.error.catalog_services",
-      "requests",
-      "Answers of /v1/catalog/services with status 500 or above.",
-      "node"),
+      Answers.FAILED, "gateway_services", "gateway-services/"),
+  CLIENT_RPC_ERROR_CATALOG_NODE_SERVICE_LIST(Answers.FAILED, "node_service_list", "node-services/"),
+  CLIENT_RPC_ERROR_CATALOG_NODE_SERVICES(Answers.FAILED, "node_services", "node/"),
+  CLIENT_RPC_ERROR_CATALOG_NODES(Answers.FAILED, "nodes", "nodes"),
+  CLIENT_RPC_ERROR_CATALOG_REGISTER(Answers.FAILED, "register", "register"),
+  CLIENT_RPC_ERROR_CATALOG_SERVICE_NODES(Answers.FAILED, "service_nodes", "service/"),
+  CLIENT_RPC_ERROR_CATALOG_SERVICES(Answers.FAILED, "services", "services"),
   CLIENT_RPC_EXCEEDED(
       "client.rpc.exceeded",
       "calls",
@@ -346,6 +242,29 @@ public enum CounterMetric implements Metric {
 
   CounterMetric(String name, String unit, String meaning, String... labels) {
     definition = new Definition(name, unit, meaning, List.of(labels));
+  }
+
+  /// Declares a counter of the answers of one endpoint of the catalog.
+  ///
+  /// @param endpoint the end of the metric's name
+  /// @param path the end of the endpoint's path
+  CounterMetric(Answers answers, String endpoint, String path) {
+    this(answers.prefix + endpoint, "requests", answers.meaning.replace("*", path), "node");
+  }
+
+  /// The three counters that Consul has for each endpoint of the catalog.
+  private enum Answers {
+    ALL("client.api.catalog_", "Answered requests to /v1/catalog/*."),
+    OK("client.api.success.catalog_", "Answers of /v1/catalog/* with status 200."),
+    FAILED("client.rpc.error.catalog_", "Answers of /v1/catalog/* with status 500 or above.");
+
+    final String prefix;
+    final String meaning;
+
+    Answers(String prefix, String meaning) {
+      this.prefix = prefix;
+      this.meaning = meaning;
+    }
   }
 
   @Override
