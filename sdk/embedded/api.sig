@@ -63,8 +63,9 @@ CLSS public final static org.consulkv.embedded.EmbeddedAgent$Builder
 meth public org.consulkv.embedded.EmbeddedAgent start()
 meth public org.consulkv.embedded.EmbeddedAgent$Builder config(java.lang.String)
 meth public org.consulkv.embedded.EmbeddedAgent$Builder dataDirectory(java.nio.file.Path)
+meth public org.consulkv.embedded.EmbeddedAgent$Builder meterRegistry(io.micrometer.core.instrument.MeterRegistry)
 supr java.lang.Object
-hfds directory,fragments,reachable,time
+hfds directory,fragments,reachable,registries,time
 
 CLSS public final org.consulkv.embedded.EmbeddedCluster
 intf java.lang.AutoCloseable

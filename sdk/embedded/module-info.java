@@ -6,6 +6,7 @@ module org.consulkv.embedded {
   opens org.consulkv.embedded.internal;
 
   requires static transitive org.jspecify;
+  requires transitive micrometer.core;
 
   // The parts of the agent are automatic modules, which cannot require anything. So this module
   // names them and all that they use, except Ratis and RE2/J, which have no module names.

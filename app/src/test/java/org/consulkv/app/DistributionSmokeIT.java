@@ -46,6 +46,7 @@ class DistributionSmokeIT {
       Pattern.compile(
           """
           org\\.apache\\.ratis\\. | org\\.bouncycastle\\. | com\\.nimbusds\\. | databind\\.ObjectMapper
+          | io\\.micrometer\\.(statsd | registry | shaded)
           | org\\.consulkv\\.(
               consensus\\. | interop\\.rpc\\. | runtime\\.(server | bootstrap)\\.
               | cli\\.(kv | acl)\\. | login\\.cli\\. | autojoin\\.(?!AutoJoinExtension)

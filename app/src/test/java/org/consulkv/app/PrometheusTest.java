@@ -91,6 +91,7 @@ class PrometheusTest {
     Set<String> queries = new TreeSet<>(dashboardQueries());
     assertThat(queries).hasSizeGreaterThanOrEqualTo(dashboard.path("panels").size());
     queries.addAll(find("\\b(consul_\\w+)", queries + Files.readString(AlertRulesTest.RULES)));
+    queries.add(documented("(histogram_quantile.*)") + " > 0");
     await(
         "data for these queries",
         () -> {

@@ -37,6 +37,7 @@ import org.consulkv.config.security.AclTokensConfig;
 import org.consulkv.config.telemetry.CertificateTelemetryConfig;
 import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.config.telemetry.LogLevel;
+import org.consulkv.config.telemetry.OtlpConfig;
 import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.state.autopilot.AutopilotConfig;
@@ -187,6 +188,7 @@ class AgentConfigTest {
                 true,
                 false,
                 StatsdConfig.NONE,
+                new OtlpConfig("", Map.of(), Duration.ofMinutes(1)),
                 new CertificateTelemetryConfig(true, Duration.ofMinutes(5), 7, 30, 90, false)));
     assertThat(config.leave()).isEqualTo(new LeaveConfig(true, false));
     assertThat(config.process())

@@ -78,6 +78,7 @@ final class KeyExamples {
           Map.entry("snapshot_agent.snapshot.interval", "\"1h\""),
           Map.entry("telemetry.certificate.enabled", "false"),
           Map.entry("telemetry.dogstatsd_addr", "\"127.0.0.9:8125\""),
+          Map.entry("telemetry.otlp_endpoint", "\"http://127.0.0.9:4318/v1/metrics\""),
           Map.entry("telemetry.statsd_address", "\"127.0.0.9:8125\""),
           Map.entry("telemetry.statsite_address", "\"127.0.0.9:8125\""),
           Map.entry("telemetry.filter_default", "false"),

@@ -53,7 +53,6 @@ import org.consulkv.telemetry.metrics.AgentMetrics;
 import org.consulkv.telemetry.metrics.CertificateExpiry;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.HostGauges;
-import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.ProcessGauges;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -442,7 +441,7 @@ public final class RunningAgent implements Agent {
   }
 
   @Override
-  public Metrics metrics() {
+  public AgentMetrics metrics() {
     return metrics;
   }
 

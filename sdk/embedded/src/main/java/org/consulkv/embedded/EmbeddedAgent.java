@@ -1,5 +1,6 @@
 package org.consulkv.embedded;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -87,6 +88,7 @@ public final class EmbeddedAgent implements AutoCloseable {
               List.of(new AutoJoinExtension(), new LoginExtension(), new InteropExtension()),
               AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
+      builder.registries.forEach(agent.metrics()::exportTo);
       HttpServer http = HttpServer.start(agent);
       stopActions.push(http::close);
       agent.onReload(http::prepare);
@@ -206,7 +208,18 @@ public final class EmbeddedAgent implements AutoCloseable {
     refuse("log_json", config.log().json());
     refuse("log_level", config.log().level() != LogLevel.INFO);
     refuse("enable_syslog", config.log().syslog());
+    requireExporter(config.telemetry().collectors().isEnabled(), "statsd");
+    requireExporter(!config.telemetry().otlp().endpoint().isEmpty(), "otlp");
     return loaded;
+  }
+
+  /// The exporters are optional dependencies, because frameworks start every Micrometer registry
+  /// that they find on the class path.
+  private static void requireExporter(boolean isSet, String name) {
+    String file = "META-INF/micrometer-registry-" + name + ".properties";
+    if (isSet && EmbeddedAgent.class.getClassLoader().getResource(file) == null) {
+      throw new ConfigException("telemetry needs io.micrometer:micrometer-registry-" + name);
+    }
   }
 
   private static void refuse(String key, boolean isSet) {
@@ -220,6 +233,7 @@ public final class EmbeddedAgent implements AutoCloseable {
   /// Threading: confined to one thread.
   public static final class Builder {
     private final List<String> fragments = new ArrayList<>();
+    private final List<MeterRegistry> registries = new ArrayList<>();
     private @Nullable Path directory;
     private @Nullable MovableTime time;
     private Predicate<InetSocketAddress> reachable = _ -> true;
@@ -237,6 +251,16 @@ public final class EmbeddedAgent implements AutoCloseable {
     /// the free ports.
     public Builder config(String hcl) {
       fragments.add(hcl);
+      return this;
+    }
+
+    /// Also records the agent's metrics in this registry, under names such as `consul.kvs.apply`.
+    /// Counters follow within a second, and gauges within ten. The agent removes its gauges when it
+    /// stops, and never closes the registry.
+    ///
+    /// Agents that share a registry need different values of `telemetry.metrics_prefix`.
+    public Builder meterRegistry(MeterRegistry registry) {
+      registries.add(registry);
       return this;
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -60,6 +61,33 @@ class EmbeddedAgentTest {
     try (EmbeddedAgent second = builder.start()) {
       assertThat(call(second, "GET", "kv/kept")).contains("\"kept\"");
     }
+  }
+
+  @Test
+  void recordsItsMetricsInTheRegistryOfTheApplication() throws IOException {
+    var registry = new SimpleMeterRegistry();
+    try (EmbeddedAgent agent = EmbeddedAgent.builder().meterRegistry(registry).start()) {
+      call(agent, "PUT", "kv/a");
+
+      Await.until(() -> registry.find("consul.kvs.apply").timer() != null);
+      Await.until(() -> registry.find("consul.server.isLeader").gauge() != null);
+    }
+    assertThat(registry.find("consul.server.isLeader").gauge()).isNull();
+    assertThat(registry.isClosed()).isFalse();
+  }
+
+  @Test
+  void namesTheLibraryThatACollectorNeeds() {
+    assertThatThrownBy(
+            EmbeddedAgent.builder().config("telemetry { statsd_address = \"localhost:8125\" }")
+                ::start)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("io.micrometer:micrometer-registry-statsd");
+    assertThatThrownBy(
+            EmbeddedAgent.builder()
+                    .config("telemetry { otlp_endpoint = \"http://localhost/v1/metrics\" }")
+                ::start)
+        .hasMessageContaining("io.micrometer:micrometer-registry-otlp");
   }
 
   @Test

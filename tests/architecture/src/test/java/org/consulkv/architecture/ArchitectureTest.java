@@ -146,6 +146,12 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
+  /// Everything else records through `Metrics`, which has only declared metrics.
+  @Test
+  void onlyTelemetryAndTheEmbeddedAgentUseMicrometer() {
+    onlyUsedBy("io\\.micrometer\\..*", "telemetry\\.metrics\\.\\w+|embedded\\.EmbeddedAgent");
+  }
+
   /// Commands that read no YAML must not load it.
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {

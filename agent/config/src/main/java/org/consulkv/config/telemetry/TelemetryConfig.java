@@ -18,6 +18,7 @@ public record TelemetryConfig(
     boolean filterDefault,
     boolean hostMetrics,
     StatsdConfig collectors,
+    OtlpConfig otlp,
     CertificateTelemetryConfig certificates) {
 
   public static final TelemetryConfig DEFAULT = of(ConfigValues.defaults());
@@ -35,6 +36,7 @@ public record TelemetryConfig(
         values.flag("telemetry.filter_default"),
         values.flag("telemetry.enable_host_metrics"),
         StatsdConfig.of(values),
+        OtlpConfig.of(values),
         CertificateTelemetryConfig.of(values));
   }
 

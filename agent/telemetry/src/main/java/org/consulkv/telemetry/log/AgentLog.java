@@ -36,6 +36,7 @@ public final class AgentLog implements LogControl, AutoCloseable {
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("org.apache.ratis", "agent.server.raft"),
+              Map.entry("io.micrometer", "agent"),
               Map.entry("io.netty", "agent.http"),
               Map.entry("org.consulkv.consensus", "agent.server.raft"),
               Map.entry("org.consulkv.dns", "agent.dns"),
@@ -46,7 +47,8 @@ public final class AgentLog implements LogControl, AutoCloseable {
               Map.entry("org.consulkv.state", "agent.fsm")));
 
   /// Libraries whose messages below WARN rarely help operators.
-  private static final List<String> LIBRARIES = List.of("org.apache.ratis", "io.netty");
+  private static final List<String> LIBRARIES =
+      List.of("org.apache.ratis", "io.netty", "io.micrometer");
 
   private static final int FLUSH_SECONDS = 5;
 

@@ -1,5 +1,6 @@
 package org.consulkv.telemetry.metrics;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -18,6 +19,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.Timers;
@@ -30,10 +33,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects metrics in intervals of ten seconds, as Consul does.
 ///
-/// Threading: thread-safe. Recording only changes striped counters. The timer's thread starts a new
-/// interval under this object's lock, which reads hold, too.
+/// Each [Series] has the figures for Consul's JSON. The rest is Micrometer's, and is loaded only if
+/// it is configured: a [Distribution] for the Prometheus format, and an [Exporter] for each
+/// collector or registry. Exporters get each value of a sample at once, the increase of counters
+/// every second, and the gauges every ten seconds.
+///
+/// Threading: thread-safe. Recording never takes this object's lock. The timer's thread starts a
+/// new interval and exports under that lock, which reads hold, too.
 public final class AgentMetrics implements Metrics, AutoCloseable {
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  static final Duration INTERVAL = Duration.ofSeconds(10);
+  static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
+
+  /// Exporters drop a counter or sample after this time without a new value.
+  static final Duration EXPORT_RETENTION = Duration.ofHours(1);
 
   /// The maximum number of counters and samples. Further ones are combined as `overflow`, so that a
   /// bug cannot exhaust the memory.
@@ -44,11 +56,13 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
 
   private volatile TelemetryConfig config;
   private final String hostname;
-  private final Clock clock;
+  final Clock clock;
   private final Timers timers;
-  private final ConcurrentMap<SeriesName, Series> counters = new ConcurrentHashMap<>();
-  private final ConcurrentMap<SeriesName, Series> samples = new ConcurrentHashMap<>();
-  private final AtomicInteger meterCount = new AtomicInteger();
+
+  /// The counters and samples.
+  private final ConcurrentMap<SeriesName, Series> recorded = new ConcurrentHashMap<>();
+
+  private final AtomicInteger seriesCount = new AtomicInteger();
   private final ConcurrentMap<SeriesName, DoubleSupplier> gauges = new ConcurrentHashMap<>();
   private final ConcurrentMap<GaugeMetric, Supplier<Map<String, Double>>> gaugeFamilies =
       new ConcurrentHashMap<>();
@@ -59,7 +73,15 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private @Nullable HistoryRecorder history;
 
   private final PeriodicTask tick;
-  private final @Nullable StatsdExporter exporter;
+
+  /// Started with the first exporter.
+  private final PeriodicTask export;
+
+  /// An array, because a loop over a list could allocate for each recorded value.
+  @SuppressWarnings("VolatileArrayField") // replaced, never changed
+  private volatile Exporter[] exporters = {};
+
+  private long exports;
   private volatile boolean closed;
 
   /// @param hostname part of the names of gauges, if [TelemetryConfig#namesNode]
@@ -71,23 +93,44 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     this.started = clock.now();
     tick = PeriodicTask.every("metrics_interval", timers, INTERVAL, this::startInterval);
     tick.startAfter(INTERVAL);
-    this.exporter =
-        config.collectors().isEnabled() ? new StatsdExporter(config.collectors()) : null;
-    if (exporter != null) {
-      exportLater(exporter, 0);
+    export = PeriodicTask.every("metrics_export", timers, EXPORT_INTERVAL, this::export);
+    StatsdConfig statsd = config.collectors();
+    addStatsd(statsd.statsd(), "udp", null);
+    addStatsd(statsd.statsite(), "tcp", null);
+    addStatsd(statsd.dogstatsd(), "udp", statsd.dogstatsdTags());
+    if (!config.otlp().endpoint().isEmpty()) {
+      add(OtlpExporter.start(config.otlp(), hostname, this));
     }
+  }
+
+  /// Records into an application's registry from now on. [#close] leaves it open.
+  public void exportTo(MeterRegistry registry) {
+    add(new Exporter(registry, this));
+  }
+
+  private void addStatsd(String address, String protocol, @Nullable List<String> tags) {
+    if (!address.isEmpty()) {
+      add(StatsdExporter.start(address, protocol, tags, this));
+    }
+  }
+
+  private synchronized void add(Exporter exporter) {
+    exporters = Stream.concat(Stream.of(exporters), Stream.of(exporter)).toArray(Exporter[]::new);
+    export.startAfter(EXPORT_INTERVAL);
   }
 
   @Override
   public Counter counter(CounterMetric metric, String... labels) {
-    Series meter = meter(counters, SeriesName.of(metric, labels), CounterMetric.OVERFLOW);
-    return meter::record;
+    return series(SeriesName.of(metric, labels), CounterMetric.OVERFLOW)::record;
   }
 
   @Override
   public Sample sample(SampleMetric metric, String... labels) {
-    Series meter = meter(samples, SeriesName.of(metric, labels), SampleMetric.OVERFLOW);
-    return meter::recordNanos;
+    Series series = series(SeriesName.of(metric, labels), SampleMetric.OVERFLOW);
+    return nanos -> {
+      series.recordNanos(nanos);
+      exportValue(series.name, Math.max(nanos, 0) / Series.NANOS_PER_MILLI);
+    };
   }
 
   @Override
@@ -111,9 +154,11 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
       return Optional.empty();
     }
     PrometheusText text = new PrometheusText();
-    readGauges().forEach((name, value) -> text.gauge(gaugeName(name), name, value));
-    active(counters).forEach(name -> text.counter(fullName(name), name, counters.get(name)));
-    active(samples).forEach(name -> text.summary(fullName(name), name, samples.get(name)));
+    readGauges().forEach((name, value) -> text.gauge(shownName(name), name, value));
+    List<Series> active = shown();
+    active.removeIf(series -> !series.isActive(clock.nanos(), config.prometheusRetention()));
+    active.forEach(series -> text.counterOrSummary(fullName(series.name), series));
+    active.forEach(series -> text.histogram(fullName(series.name), series));
     return Optional.of(text.toString());
   }
 
@@ -131,9 +176,12 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   public synchronized void close() {
     closed = true;
     tick.close();
-    if (exporter != null) {
+    export.close();
+    exportCounters();
+    for (Exporter exporter : exporters) {
       exporter.close();
     }
+    exporters = new Exporter[0];
   }
 
   /// Runs a task after a delay, unless the metrics are closed by then.
@@ -149,67 +197,59 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     }
   }
 
-  /// Exports what is new every second, and the gauges once in each interval.
-  private void exportLater(StatsdExporter to, long second) {
-    after(
-        StatsdExporter.INTERVAL,
-        () -> {
-          exportLater(to, second + 1);
-          to.send(takeMeasurements(second % INTERVAL.toSeconds() == 0));
-        });
-  }
-
-  /// Also takes the values that the filters omit, so that they do not appear after a reload.
-  private synchronized List<Measurement> takeMeasurements(boolean withGauges) {
-    List<Measurement> all = new ArrayList<>();
-    counters.forEach((series, meter) -> {
-      double added = meter.takeUnexportedSum();
-      if (added != 0) {
-        all.add(measurement(series, added, 1));
+  /// A round that was waiting for the lock during [#close] finds no exporters.
+  private synchronized void export() {
+    exportCounters();
+    if (exports++ % INTERVAL.dividedBy(EXPORT_INTERVAL) == 0) {
+      Map<SeriesName, Double> values = readGauges();
+      values.forEach(this::exportValue);
+      for (Exporter exporter : exporters) {
+        exporter.retain(name -> values.containsKey(name) || isExported(name));
       }
-    });
-    samples.forEach((series, meter) -> {
-      Reservoir.Selection selection = meter.takeUnexportedValues();
-      for (double value : selection.values()) {
-        all.add(measurement(series, value, selection.rate()));
-      }
-    });
-    if (withGauges) {
-      readGauges().forEach((series, value) -> all.add(measurement(series, value, 1)));
     }
-    all.removeIf(it -> !Double.isFinite(it.value()) || !passes(it.plainName()));
-    return all;
   }
 
-  private Measurement measurement(SeriesName series, double value, double rate) {
-    String plain = fullName(series);
-    String name = series.metric() instanceof GaugeMetric ? gaugeName(series) : plain;
-    return new Measurement(series, name, plain, value, rate);
+  /// Also takes the increases that the filters omit, so that they do not appear after a reload.
+  private void exportCounters() {
+    for (Series series : recorded.values()) {
+      double added = series.isCounter() ? series.takeUnexportedSum() : 0;
+      if (added != 0) {
+        exportValue(series.name, added);
+      }
+    }
   }
 
-  @SuppressWarnings("ReferenceEquality") // compares the identity of the maps
-  private Series meter(ConcurrentMap<SeriesName, Series> meters, SeriesName key, Metric overflow) {
-    Series known = meters.get(key);
+  private void exportValue(SeriesName name, double value) {
+    for (Exporter exporter : exporters) {
+      exporter.record(name, value);
+    }
+  }
+
+  private boolean isExported(SeriesName name) {
+    Series series = recorded.get(name);
+    return series != null && passes(name) && series.isActive(clock.nanos(), EXPORT_RETENTION);
+  }
+
+  private Series series(SeriesName key, Metric overflow) {
+    Series known = recorded.get(key);
     if (known != null) {
       return known;
     }
-    boolean distributed = meters == samples && config.prometheusRetention().isPositive();
-    return meters.computeIfAbsent(
-        meterCount.get() < MAX_METERS ? key : SeriesName.of(overflow),
-        _ -> {
-          meterCount.incrementAndGet();
-          return new Series(distributed, meters == samples && exporter != null, clock.nanos());
+    return recorded.computeIfAbsent(
+        seriesCount.get() < MAX_METERS ? key : SeriesName.of(overflow),
+        name -> {
+          seriesCount.incrementAndGet();
+          return new Series(name, config.prometheusRetention().isPositive(), clock);
         });
   }
 
   private synchronized void startInterval() {
-    counters.values().forEach(meter -> meter.startInterval(clock.nanos()));
-    samples.values().forEach(meter -> meter.startInterval(clock.nanos()));
+    recorded.values().forEach(series -> series.startInterval(clock.nanos()));
     last = present(true);
     if (history == null) {
       history = new HistoryRecorder();
     }
-    history.record(clock.now(), INTERVAL, counters, samples, gauges);
+    history.record(clock.now(), recorded.values(), gauges);
     started = clock.now();
   }
 
@@ -218,31 +258,21 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     String alias = config.runtimeAlias();
     readGauges()
         .forEach((name, value) -> {
-          allGauges.add(new Gauge(gaugeName(name), value, name.labels()));
+          allGauges.add(new Gauge(shownName(name), value, name.labels()));
           if (!alias.isEmpty() && name.name().startsWith("runtime.")) {
             allGauges.add(new Gauge(prefixed(alias + "." + name.name()), value, name.labels()));
           }
         });
-    return new MetricsDump(
-        TIMESTAMP.format(started.atZone(ZoneOffset.UTC)),
-        allGauges,
-        summaries(counters, reset),
-        summaries(samples, reset));
-  }
-
-  private List<Summary> summaries(ConcurrentMap<SeriesName, Series> meters, boolean reset) {
-    List<Summary> all = new ArrayList<>();
-    for (SeriesName name : shown(meters)) {
-      Series meter = meters.get(name);
-      if (meter == null) {
-        continue;
-      }
-      Series.Interval interval = meter.interval(reset);
-      if (interval.count() > 0) {
-        all.add(interval.summary(fullName(name), name.labels(), INTERVAL));
+    List<Summary> counters = new ArrayList<>();
+    List<Summary> samples = new ArrayList<>();
+    for (Series series : shown()) {
+      Summary summary = series.interval(reset).summary(fullName(series.name), series.name.labels());
+      if (summary.count() > 0) {
+        (series.isCounter() ? counters : samples).add(summary);
       }
     }
-    return all;
+    String timestamp = TIMESTAMP.format(started.atZone(ZoneOffset.UTC));
+    return new MetricsDump(timestamp, allGauges, counters, samples);
   }
 
   /// The gauges that pass the filters and have a value, sorted.
@@ -263,22 +293,22 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   /// The names that pass the filters, sorted.
   private List<SeriesName> shown(Map<SeriesName, ?> meters) {
     return meters.keySet().stream()
-        .filter(name -> passes(fullName(name)))
+        .filter(this::passes)
         .sorted(Comparator.comparing(name -> name.name() + "," + name.labels()))
         .toList();
   }
 
-  /// The names for Prometheus, without metrics that were not recorded within the retention time.
-  private List<SeriesName> active(ConcurrentMap<SeriesName, Series> meters) {
-    return shown(meters).stream()
-        .filter(name -> {
-          Series meter = meters.get(name);
-          return meter != null && meter.isActive(clock.nanos(), config.prometheusRetention());
-        })
-        .toList();
+  /// The counters and then the samples that pass the filters, each sorted.
+  private List<Series> shown() {
+    List<Series> all = new ArrayList<>();
+    shown(recorded).forEach(name -> all.add(Objects.requireNonNull(recorded.get(name))));
+    all.sort(Comparator.comparing(series -> !series.isCounter()));
+    return all;
   }
 
-  private boolean passes(String name) {
+  /// Whether the filters of the configuration permit this series.
+  boolean passes(SeriesName series) {
+    String name = fullName(series);
     boolean pass = config.filterDefault();
     int longest = -1;
     for (String filter : config.prefixFilter()) {
@@ -291,7 +321,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     return pass;
   }
 
-  private String fullName(SeriesName name) {
+  String fullName(SeriesName name) {
     return prefixed(name.name());
   }
 
@@ -299,8 +329,9 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
     return config.metricsPrefix().isEmpty() ? name : config.metricsPrefix() + "." + name;
   }
 
-  private String gaugeName(SeriesName name) {
-    return !config.namesNode() || hostname.isEmpty()
+  /// The full name, which for a gauge can also contain the node's name.
+  String shownName(SeriesName name) {
+    return !(name.metric() instanceof GaugeMetric) || !config.namesNode() || hostname.isEmpty()
         ? fullName(name)
         : prefixed(hostname + "." + name.name());
   }

@@ -1,8 +1,8 @@
 package org.consulkv.telemetry.metrics;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,54 +66,38 @@ final class HistoryRecorder {
       this.metric = metric;
     }
 
-    double ofMeters(
-        Duration length, Map<SeriesName, Series> counters, Map<SeriesName, Series> samples) {
+    double ofSeries(Collection<Series> all) {
       double count = 0;
       double sum = 0;
-      for (Series counter : matching(counters)) {
-        count += counter.totalSum();
-      }
-      for (Series sample : matching(samples)) {
-        count += (double) sample.totalCount();
-        sum += sample.totalSum();
+      for (Series series : all) {
+        if (series.name.metric().equals(metric)) {
+          count += series.isCounter() ? series.totalSum() : (double) series.totalCount();
+          sum += series.totalSum();
+        }
       }
       double events = count - earlierCount;
       double mean = events > 0 ? (sum - earlierSum) / events : Double.NaN;
       earlierCount = count;
       earlierSum = sum;
-      return kind == Kind.RATE ? events / (double) length.toSeconds() : mean;
+      return kind == Kind.RATE ? events / (double) AgentMetrics.INTERVAL.toSeconds() : mean;
     }
 
     double ofGauges(Map<SeriesName, DoubleSupplier> gauges) {
-      List<DoubleSupplier> found = matching(gauges);
-      return found.isEmpty() ? Double.NaN : found.getFirst().getAsDouble();
-    }
-
-    private <T> List<T> matching(Map<SeriesName, T> all) {
-      List<T> found = new ArrayList<>();
-      for (SeriesName candidate : all.keySet()) {
-        if (candidate.metric().equals(metric)) {
-          found.add(all.get(candidate));
+      for (Map.Entry<SeriesName, DoubleSupplier> gauge : gauges.entrySet()) {
+        if (gauge.getKey().metric().equals(metric)) {
+          return gauge.getValue().getAsDouble();
         }
       }
-      return found;
+      return Double.NaN;
     }
   }
 
   /// Records the interval that has just ended, in place of the oldest one.
-  void record(
-      Instant end,
-      Duration length,
-      Map<SeriesName, Series> counters,
-      Map<SeriesName, Series> samples,
-      Map<SeriesName, DoubleSupplier> gauges) {
+  void record(Instant end, Collection<Series> series, Map<SeriesName, DoubleSupplier> gauges) {
     int slot = (int) (recorded++ % INTERVALS);
     epochSeconds[slot] = end.getEpochSecond();
     for (Figure figure : figures) {
-      double value =
-          figure.kind == Kind.GAUGE
-              ? figure.ofGauges(gauges)
-              : figure.ofMeters(length, counters, samples);
+      double value = figure.kind == Kind.GAUGE ? figure.ofGauges(gauges) : figure.ofSeries(series);
       figure.values[slot] = (float) value;
     }
   }

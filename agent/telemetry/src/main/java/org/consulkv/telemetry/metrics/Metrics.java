@@ -8,8 +8,9 @@ import java.util.function.Supplier;
 /// The agent's metrics. Callers should keep the results of [#counter] and [#sample], because
 /// recording is fast, but looking them up is slow.
 ///
-/// Micrometer is not used, because dashboards depend on Consul's names and units, and on its JSON
-/// format with intervals of ten seconds.
+/// Components record through this interface, not through Micrometer, so that only declared metrics
+/// exist, and an agent without the Prometheus format or an exporter does not load Micrometer (ADR
+/// 0720).
 ///
 /// Threading: thread-safe.
 public interface Metrics {

@@ -2,10 +2,10 @@ package org.consulkv.telemetry.metrics;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
+import org.consulkv.ports.Clock;
 import org.consulkv.telemetry.metrics.MetricsDump.Summary;
 import org.jspecify.annotations.Nullable;
 
@@ -13,26 +13,35 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: recording is thread-safe and contention-free; reading is guarded by [AgentMetrics].
 final class Series {
-  private static final double NANOS_PER_MILLI = 1e6;
+  static final double NANOS_PER_MILLI = 1e6;
 
   private final LongAdder count = new LongAdder();
   private final DoubleAdder sum = new DoubleAdder();
   private final DoubleAdder squares = new DoubleAdder();
   private final DoubleAccumulator min = new DoubleAccumulator(Math::min, Double.POSITIVE_INFINITY);
   private final DoubleAccumulator max = new DoubleAccumulator(Math::max, Double.NEGATIVE_INFINITY);
-  private final @Nullable Quantiles quantiles;
-  private final @Nullable Reservoir unexported;
+  final SeriesName name;
+
+  /// Only for samples, and only if the Prometheus format is enabled.
+  final @Nullable Distribution distribution;
+
   private double exportedSum;
   private long lastActiveNanos;
   private long earlierCount;
   private double earlierSum;
 
-  /// @param distributed whether to record the distribution of the values, too
-  /// @param exported whether to keep single durations for [#takeUnexportedValues]
-  Series(boolean distributed, boolean exported, long nowNanos) {
-    unexported = exported ? new Reservoir() : null;
-    quantiles = distributed ? new Quantiles() : null;
-    lastActiveNanos = nowNanos;
+  /// @param prometheus whether the Prometheus format is enabled
+  Series(SeriesName name, boolean prometheus, Clock clock) {
+    this.name = name;
+    distribution =
+        prometheus && name.metric() instanceof SampleMetric metric
+            ? new Distribution(metric, clock)
+            : null;
+    lastActiveNanos = clock.nanos();
+  }
+
+  boolean isCounter() {
+    return name.metric() instanceof CounterMetric;
   }
 
   void record(double value) {
@@ -45,17 +54,9 @@ final class Series {
 
   void recordNanos(long nanos) {
     record(nanos / NANOS_PER_MILLI);
-    if (quantiles != null) {
-      quantiles.record(nanos);
+    if (distribution != null) {
+      distribution.record(nanos);
     }
-    if (unexported != null) {
-      unexported.add(nanos / NANOS_PER_MILLI);
-    }
-  }
-
-  /// Returns the durations since the previous call.
-  Reservoir.Selection takeUnexportedValues() {
-    return Objects.requireNonNull(unexported).take();
   }
 
   /// Returns the sum of the values since the previous call.
@@ -70,8 +71,8 @@ final class Series {
     if (count.sum() > 0) {
       lastActiveNanos = nowNanos;
     }
-    if (quantiles != null) {
-      quantiles.startInterval();
+    if (distribution != null) {
+      var _ = distribution.quantiles();
     }
   }
 
@@ -79,11 +80,6 @@ final class Series {
   boolean isActive(long nowNanos, Duration retention) {
     return count.sum() > 0
         || (earlierCount > 0 && nowNanos - lastActiveNanos <= retention.toNanos());
-  }
-
-  /// A quantile of the last seconds in milliseconds; NaN without values.
-  double quantile(double part) {
-    return quantiles == null ? Double.NaN : quantiles.quantile(part);
   }
 
   /// Returns the values of the current interval.
@@ -117,19 +113,12 @@ final class Series {
 
   /// The values of one interval.
   record Interval(long count, double sum, double squares, double min, double max) {
-    Summary summary(String name, Map<String, String> labels, Duration length) {
+    Summary summary(String name, Map<String, String> labels) {
       double mean = sum / count;
-      double variance = count > 1 ? (squares - sum * mean) / (count - 1) : 0;
-      return new Summary(
-          name,
-          count,
-          sum / length.toSeconds(),
-          sum,
-          min,
-          max,
-          mean,
-          Math.sqrt(Math.max(variance, 0)),
-          labels);
+      double deviation =
+          Math.sqrt(Math.max(count > 1 ? (squares - sum * mean) / (count - 1) : 0, 0));
+      double rate = sum / (double) AgentMetrics.INTERVAL.toSeconds();
+      return new Summary(name, count, rate, sum, min, max, mean, deviation, labels);
     }
   }
 }

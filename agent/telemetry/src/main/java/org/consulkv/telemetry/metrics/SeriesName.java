@@ -8,7 +8,9 @@ import org.consulkv.ports.Invariant;
 import org.jspecify.annotations.Nullable;
 
 /// A metric's name and labels.
-record SeriesName(Metric metric, Map<String, String> labels) {
+///
+/// @param hash precomputed, because exporters look up the name for each value of a sample
+record SeriesName(Metric metric, Map<String, String> labels, int hash) {
   /// @param values one for each label of the metric, or none for a series without labels
   static SeriesName of(Metric metric, String... values) {
     List<String> names = metric.definition().labels();
@@ -18,7 +20,8 @@ record SeriesName(Metric metric, Map<String, String> labels) {
     for (int i = 0; i < values.length; i++) {
       labels.put(names.get(i), values[i]);
     }
-    return new SeriesName(metric, labels);
+    return new SeriesName(
+        metric, labels, 31 * metric.definition().name().hashCode() + labels.hashCode());
   }
 
   String name() {
@@ -37,6 +40,6 @@ record SeriesName(Metric metric, Map<String, String> labels) {
 
   @Override
   public int hashCode() {
-    return 31 * name().hashCode() + labels.hashCode();
+    return hash;
   }
 }

@@ -2,122 +2,166 @@ package org.consulkv.telemetry.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Statistic;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.statsd.StatsdLineBuilder;
+import io.micrometer.statsd.StatsdMeterRegistry;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.function.Function;
-import org.consulkv.base.thread.ThreadPool;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.consulkv.base.text.HostPort;
 import org.consulkv.config.telemetry.StatsdConfig;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.consulkv.state.restore.RestoreCommand.Copy;
+import org.jspecify.annotations.Nullable;
 
-/// Sends measurements to StatsD, Statsite and DogStatsD. Each collector has its own thread and a
-/// short queue, so a slow one only loses its own values.
+/// Sends metrics to StatsD, Statsite or DogStatsD. Micrometer packs the lines, connects and
+/// reconnects, and drops packets while the collector is slow. The text of the lines is ours,
+/// because Micrometer's formats add a tag `statistic` and the names of labels, which Consul's lack.
 ///
 /// Threading: thread-safe.
-final class StatsdExporter implements AutoCloseable {
-  static final Duration INTERVAL = Duration.ofSeconds(1);
-
-  /// Fits into one Ethernet frame.
+final class StatsdExporter extends Exporter {
+  /// Micrometer's size of packets, which fits into one Ethernet frame.
   static final int PACKET_BYTES = 1400;
 
-  private static final Logger LOG = LoggerFactory.getLogger(StatsdExporter.class);
-  private static final int MAX_QUEUED_INTERVALS = 10;
+  /// Of a sample's further values in a second, one in a hundred is sent. Each value costs a line of
+  /// text on the thread that records it.
+  static final int UNSAMPLED_PER_SECOND = 256;
 
-  private final List<Collector> collectors = new ArrayList<>();
+  private static final long SECOND_NANOS = 1_000_000_000;
 
-  StatsdExporter(StatsdConfig config) {
-    add(config.statsd(), StatsdTransport::datagrams, Measurement::statsd);
-    add(config.statsite(), StatsdTransport.Tcp::new, Measurement::statsd);
-    add(config.dogstatsd(), StatsdTransport::datagrams, it -> it.dogstatsd(config.dogstatsdTags()));
+  /// The tag that holds the text after the value.
+  private static final String SUFFIX = "suffix";
+
+  // Labels can come from requests. They must not end a field or a line.
+  private static final Pattern NOT_IN_NAMES = Pattern.compile("[:|@#\\s\\p{Cntrl}]");
+  private static final Pattern NOT_IN_TAGS = Pattern.compile("[,|\\p{Cntrl}]");
+
+  private final @Nullable List<String> commonTags;
+
+  private StatsdExporter(
+      MeterRegistry registry, AgentMetrics source, @Nullable List<String> commonTags) {
+    super(registry, source);
+    this.commonTags = commonTags;
   }
 
-  private void add(
-      String address,
-      Function<String, StatsdTransport> transport,
-      Function<Measurement, String> format) {
-    if (!address.isEmpty()) {
-      collectors.add(new Collector(address, transport.apply(address), format));
+  /// @param protocol `udp` or `tcp`
+  /// @param commonTags null for the format of StatsD, which has no tags
+  static Exporter start(
+      String address, String protocol, @Nullable List<String> commonTags, AgentMetrics source) {
+    var settings =
+        new HashMap<>(Map.of("statsd.protocol", protocol, "statsd.pollingFrequency", "1s"));
+    if (address.startsWith(StatsdConfig.UNIX)) {
+      settings.put("statsd.protocol", "uds_datagram");
+      settings.put("statsd.host", address.substring(StatsdConfig.UNIX.length()));
+    } else {
+      HostPort target = HostPort.parse(address);
+      settings.put("statsd.host", target.host());
+      settings.put("statsd.port", Integer.toString(target.port()));
     }
-  }
-
-  /// Queues the measurements for all collectors.
-  void send(List<Measurement> measurements) {
-    if (!measurements.isEmpty()) {
-      collectors.forEach(it -> it.sender.execute(() -> it.deliver(measurements)));
-    }
+    MeterRegistry registry =
+        StatsdMeterRegistry.builder(settings::get).lineBuilder((id, _) -> new Line(id)).build();
+    // A line that does not fit into a packet would fail the connection.
+    registry.config().meterFilter(MeterFilter.deny(id -> new Line(id).isTooLong()));
+    return new StatsdExporter(registry, source, commonTags);
   }
 
   @Override
-  public void close() {
-    collectors.forEach(Collector::close);
+  void close() {
+    registry.close();
   }
 
-  private static final class Collector {
-    private final String address;
-    private final StatsdTransport transport;
-    private final Function<Measurement, String> format;
-    private final ThreadPoolExecutor sender =
-        ThreadPool.of(
-            "statsd", 1, MAX_QUEUED_INTERVALS, new ThreadPoolExecutor.DiscardOldestPolicy());
+  @Override
+  Copy register(SeriesName series) {
+    String name = NOT_IN_NAMES.matcher(name(series)).replaceAll("_");
+    return switch (series.metric()) {
+      case CounterMetric _ -> counter(name, tags(series, "|c"));
+      // Micrometer polls every second and skips NaN, so each measurement is sent once.
+      case GaugeMetric _ -> gauge(name, tags(series, "|g"), it -> it.getAndSet(Double.NaN));
+      case SampleMetric _ ->
+          sampled(
+              registry.summary(name, tags(series, "|ms")),
+              registry.summary(name, tags(series, "|ms|@0.01")));
+    };
+  }
 
-    /// Confined to the sender's thread.
-    private boolean failing;
+  /// A token bucket, kept as the time at which it is empty. A race only lets a few more values
+  /// pass.
+  private Copy sampled(DistributionSummary each, DistributionSummary hundredth) {
+    var emptyNanos = new AtomicLong(source.clock.nanos() - SECOND_NANOS);
+    return new Copy(
+        value -> {
+          long now = source.clock.nanos();
+          long credit = Math.min(now - emptyNanos.get(), SECOND_NANOS);
+          if (credit > 0) {
+            emptyNanos.set(now - credit + SECOND_NANOS / UNSAMPLED_PER_SECOND);
+            each.record(value);
+          } else if (ThreadLocalRandom.current().nextInt(100) == 0) {
+            hundredth.record(value);
+          }
+        },
+        List.of(each, hundredth));
+  }
 
-    Collector(String address, StatsdTransport transport, Function<Measurement, String> format) {
-      this.address = address;
-      this.transport = transport;
-      this.format = format;
+  /// StatsD has no labels, so their values extend the name. DogStatsD adds the host by itself.
+  private String name(SeriesName series) {
+    if (commonTags != null) {
+      return source.fullName(series);
+    }
+    var name = new StringJoiner(".").add(source.shownName(series));
+    series.metric().definition().labels().stream()
+        .map(label -> series.labels().getOrDefault(label, ""))
+        .filter(value -> !value.isEmpty())
+        .forEach(name::add);
+    return name.toString();
+  }
+
+  /// The tag `labels` is not sent. It keeps series apart that have the same line.
+  private Tags tags(SeriesName series, String type) {
+    Map<String, String> labels = series.labels();
+    var tags = new StringJoiner(",", "|#", "").setEmptyValue("");
+    if (commonTags != null) {
+      commonTags.forEach(tag -> tags.add(tag(tag)));
+      labels.forEach((label, it) -> tags.add(tag(it.isEmpty() ? label : label + ":" + it)));
+    }
+    return Tags.of(SUFFIX, type + tags, "labels", labels.toString());
+  }
+
+  private static String tag(String text) {
+    return NOT_IN_TAGS.matcher(text).replaceAll("_");
+  }
+
+  /// Formats the values of one meter. The suffix has the type, so all kinds are formatted alike.
+  private record Line(Meter.Id id) implements StatsdLineBuilder {
+    boolean isTooLong() {
+      return timing(-1e19).getBytes(UTF_8).length >= PACKET_BYTES;
     }
 
-    void deliver(List<Measurement> measurements) {
-      try {
-        transport.send(packets(measurements));
-        failing = false;
-      } catch (IOException e) {
-        if (!failing && !sender.isShutdown()) {
-          warn(e);
-        }
-        failing = true;
-      }
+    @Override
+    public String count(long amount, Statistic statistic) {
+      return timing((double) amount);
     }
 
-    /// A line that does not fit into a packet is left out, because it would fail the rest.
-    private List<byte[]> packets(List<Measurement> measurements) {
-      List<byte[]> packets = new ArrayList<>();
-      var packet = new ByteArrayOutputStream();
-      for (Measurement measurement : measurements) {
-        byte[] line = (format.apply(measurement) + "\n").getBytes(UTF_8);
-        if (line.length > PACKET_BYTES) {
-          continue;
-        }
-        if (packet.size() + line.length > PACKET_BYTES) {
-          packets.add(packet.toByteArray());
-          packet.reset();
-        }
-        packet.writeBytes(line);
-      }
-      packets.add(packet.toByteArray());
-      return packets;
+    @Override
+    public String gauge(double amount, Statistic statistic) {
+      return timing(amount);
     }
 
-    void close() {
-      var _ = sender.shutdownNow();
-      try {
-        transport.close();
-      } catch (IOException e) {
-        warn(e);
-      }
+    @Override
+    public String histogram(double amount) {
+      return timing(amount);
     }
 
-    private void warn(IOException e) {
-      LOG.atWarn()
-          .addKeyValue("address", address)
-          .addKeyValue("error", e.getMessage())
-          .log("failed to send metrics to a collector");
+    @Override
+    public String timing(double amount) {
+      return id.getName() + ":" + PrometheusText.decimal(amount) + id.getTag(SUFFIX);
     }
   }
 }

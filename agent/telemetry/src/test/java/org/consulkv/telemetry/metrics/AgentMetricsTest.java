@@ -2,6 +2,9 @@ package org.consulkv.telemetry.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +127,7 @@ class AgentMetricsTest {
                 true,
                 false,
                 StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.otlp(),
                 TelemetryConfig.DEFAULT.certificates()));
     meters.gauge(GaugeMetric.RUNTIME_SYS_BYTES, () -> 1.5);
     assertThat(meters.dump().gauges())
@@ -142,6 +146,7 @@ class AgentMetricsTest {
                 true,
                 false,
                 StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.otlp(),
                 TelemetryConfig.DEFAULT.certificates()));
     for (var name :
         List.of(
@@ -165,6 +170,7 @@ class AgentMetricsTest {
                 true,
                 false,
                 StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.otlp(),
                 TelemetryConfig.DEFAULT.certificates()));
     meters.gauge(GaugeMetric.SERVER_IS_LEADER, () -> 2);
     meters.counter(CounterMetric.CATALOG_SERVICE_QUERY, "GET").add(3);
@@ -184,11 +190,28 @@ class AgentMetricsTest {
             consul_catalog_service_query{service="P\\"UT"} 1
             # HELP consul_kvs_apply Time from proposing a write of keys to its result.
             # TYPE consul_kvs_apply summary
-            consul_kvs_apply{quantile="0.5"} 0.507904
-            consul_kvs_apply{quantile="0.9"} 0.507904
-            consul_kvs_apply{quantile="0.99"} 0.507904
+            consul_kvs_apply{quantile="0.5"} 0.49152
+            consul_kvs_apply{quantile="0.9"} 0.49152
+            consul_kvs_apply{quantile="0.99"} 0.49152
             consul_kvs_apply_sum 2
             consul_kvs_apply_count 2
+            # HELP consul_kvs_apply_seconds Time from proposing a write of keys to its result.
+            # TYPE consul_kvs_apply_seconds histogram
+            consul_kvs_apply_seconds_bucket{le="0.00025"} 0
+            consul_kvs_apply_seconds_bucket{le="0.0005"} 1
+            consul_kvs_apply_seconds_bucket{le="0.001"} 1
+            consul_kvs_apply_seconds_bucket{le="0.0025"} 2
+            consul_kvs_apply_seconds_bucket{le="0.005"} 2
+            consul_kvs_apply_seconds_bucket{le="0.01"} 2
+            consul_kvs_apply_seconds_bucket{le="0.025"} 2
+            consul_kvs_apply_seconds_bucket{le="0.05"} 2
+            consul_kvs_apply_seconds_bucket{le="0.1"} 2
+            consul_kvs_apply_seconds_bucket{le="0.25"} 2
+            consul_kvs_apply_seconds_bucket{le="1"} 2
+            consul_kvs_apply_seconds_bucket{le="5"} 2
+            consul_kvs_apply_seconds_bucket{le="+Inf"} 2
+            consul_kvs_apply_seconds_sum 0.002
+            consul_kvs_apply_seconds_count 2
             """);
   }
 
@@ -204,6 +227,7 @@ class AgentMetricsTest {
                 true,
                 false,
                 StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.otlp(),
                 TelemetryConfig.DEFAULT.certificates()));
     Sample sample = meters.sample(SampleMetric.KVS_APPLY);
     for (int i = 1; i <= 100; i++) {
@@ -234,6 +258,7 @@ class AgentMetricsTest {
                 true,
                 false,
                 StatsdConfig.NONE,
+                TelemetryConfig.DEFAULT.otlp(),
                 TelemetryConfig.DEFAULT.certificates()));
     meters.counter(CounterMetric.RPC_QUERY).add(1);
     meters.counter(CounterMetric.RAFT_RESTORE);
@@ -246,6 +271,38 @@ class AgentMetricsTest {
     meters.counter(CounterMetric.RPC_QUERY).add(1);
     assertThat(meters.prometheus())
         .hasValueSatisfying(text -> assertThat(text).contains("consul_rpc_query 2"));
+  }
+
+  @Test
+  void hasQuantilesAgainAfterALongPause() {
+    AgentMetrics meters = meters(TestTelemetry.config("prometheus_retention_time = \"1m\""));
+    Sample sample = meters.sample(SampleMetric.SERF_QUEUE_EVENT, "lan");
+    sample.recordValue(5);
+    time.advance(Duration.ofHours(1));
+    sample.recordValue(0);
+
+    assertThat(meters.prometheus().orElseThrow())
+        .contains("quantile=\"0.5\"} 1.0E-6")
+        .doesNotContain("NaN", "_bucket");
+  }
+
+  @Test
+  void recordsWithoutAllocating() {
+    AgentMetrics meters = meters(TestTelemetry.config("prometheus_retention_time = \"1m\""));
+    meters.exportTo(new SimpleMeterRegistry());
+    Sample sample = meters.sample(SampleMetric.API_HTTP, "GET", "v1_kv_");
+    Metrics.Counter counter = meters.counter(CounterMetric.RPC_QUERY);
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    sample.record(1_000);
+    sample.record(100_000_000);
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (long i = 1; i <= 100_000; i++) {
+      sample.record(i * 1_000);
+      counter.add(1);
+    }
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100_000);
   }
 
   private AgentMetrics meters(TelemetryConfig config) {

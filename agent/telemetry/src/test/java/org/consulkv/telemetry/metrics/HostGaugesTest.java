@@ -27,6 +27,7 @@ class HostGaugesTest {
               true,
               true,
               StatsdConfig.NONE,
+              TelemetryConfig.DEFAULT.otlp(),
               TelemetryConfig.DEFAULT.certificates()),
           "",
           time,

@@ -109,7 +109,10 @@ class MetricsReferenceTest {
       | --- | --- | --- |
       | counter | count, sum and rate of the interval | a counter: the total since the start |
       | sample | count, sum, minimum, maximum, mean and deviation of the interval | a summary: `_sum` and `_count` since the start, and the quantiles 0.5, 0.9 and 0.99 of the last 10 to 20 seconds |
+      | histogram | | in addition to the summary, a histogram since the start: `_seconds_bucket`, `_seconds_sum` and `_seconds_count` |
       | gauge | the value at the end of the interval | a gauge: the current value |
+
+      Unlike quantiles, histograms can be [aggregated across agents](monitoring.md#histograms).
 
       Counters and samples appear once they have a value. If the Prometheus format or a
       [collector](../guides/monitoring.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
@@ -159,7 +162,7 @@ class MetricsReferenceTest {
     String type =
         switch (metric) {
           case CounterMetric _ -> "counter";
-          case SampleMetric _ -> "sample";
+          case SampleMetric _ -> Distribution.hasHistogram(metric) ? "sample, histogram" : "sample";
           case GaugeMetric _ -> "gauge";
         };
     String labels =

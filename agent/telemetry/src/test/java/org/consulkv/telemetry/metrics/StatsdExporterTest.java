@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -14,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.consulkv.config.telemetry.StatsdConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
@@ -42,37 +45,32 @@ class StatsdExporterTest {
   @Test
   void appendsLabelsToTheNamesForStatsd() throws IOException {
     try (AgentMetrics metrics = metrics(new StatsdConfig(address, "", "", List.of()))) {
-      recordOneOfEach(metrics);
-
-      assertThat(receive(3))
+      assertThat(sendOneOfEach(metrics))
           .containsExactly(
-              "consul.catalog.service.query.web:5|c",
+              "consul.node1.state.nodes.dc1:30000000000|g",
               "consul.kvs.apply:1.5|ms",
-              "consul.node1.state.nodes.dc1:30000000000|g");
+              "consul.catalog.service.query.web:5|c");
     }
   }
 
   @Test
   void sendsLabelsAsTagsToDogstatsd() throws IOException {
     try (AgentMetrics metrics = metrics(new StatsdConfig("", "", address, List.of("team:a")))) {
-      recordOneOfEach(metrics);
-
-      assertThat(receive(3))
+      assertThat(sendOneOfEach(metrics))
           .containsExactly(
-              "consul.catalog.service.query:5|c|#team:a,service:web",
+              "consul.state.nodes:30000000000|g|#team:a,datacenter:dc1",
               "consul.kvs.apply:1.5|ms|#team:a",
-              "consul.state.nodes:30000000000|g|#team:a,datacenter:dc1");
+              "consul.catalog.service.query:5|c|#team:a,service:web");
     }
   }
 
   @Test
   void sendsEachValueOnceAndOnlyIfItPassesTheFilters() throws IOException {
     try (AgentMetrics metrics = metrics(new StatsdConfig(address, "", "", List.of()))) {
-      recordOneOfEach(metrics);
-      assertThat(receive(3)).hasSize(3);
+      assertThat(sendOneOfEach(metrics)).hasSize(3);
       metrics.sample(SampleMetric.TXN_APPLY).record(1);
       metrics.counter(CounterMetric.CATALOG_SERVICE_QUERY, "web").add(1);
-      time.advance(StatsdExporter.INTERVAL);
+      time.advance(AgentMetrics.EXPORT_INTERVAL);
 
       assertThat(receive(1)).containsExactly("consul.catalog.service.query.web:1|c");
     }
@@ -81,14 +79,21 @@ class StatsdExporterTest {
   @Test
   void sendsASelectionOfManyValuesWithItsRate() throws IOException {
     try (AgentMetrics metrics = metrics(new StatsdConfig(address, "", "", List.of()))) {
-      for (int i = 0; i < 100 * Reservoir.CAPACITY; i++) {
-        metrics.sample(SampleMetric.KVS_APPLY).recordValue(2);
+      awaitConnections(metrics, 1);
+      Metrics.Sample sample = metrics.sample(SampleMetric.KVS_APPLY);
+      for (int i = 0; i < StatsdExporter.UNSAMPLED_PER_SECOND + 25_000; i++) {
+        sample.recordValue(2);
       }
-      time.advance(StatsdExporter.INTERVAL);
+      time.advance(Duration.ofSeconds(1));
+      sample.recordValue(3);
 
-      assertThat(receive(Reservoir.CAPACITY))
-          .hasSize(Reservoir.CAPACITY)
-          .containsOnly("consul.kvs.apply:2|ms|@0.01");
+      List<String> lines = new ArrayList<>();
+      while (!lines.contains("consul.kvs.apply:3|ms")) {
+        lines.addAll(receive(1));
+      }
+      assertThat(Collections.frequency(lines, "consul.kvs.apply:2|ms"))
+          .isEqualTo(StatsdExporter.UNSAMPLED_PER_SECOND);
+      assertThat(Collections.frequency(lines, "consul.kvs.apply:2|ms|@0.01")).isBetween(125, 375);
     }
   }
 
@@ -96,9 +101,10 @@ class StatsdExporterTest {
   void letsNoLabelForgeALineOrFailAPacket() throws IOException {
     var both = new StatsdConfig(address, "", address, List.of());
     try (AgentMetrics metrics = metrics(both)) {
+      awaitConnections(metrics, 2);
       metrics.counter(CounterMetric.CATALOG_SERVICE_QUERY, "a:1|c\nb,c").add(1);
       metrics.counter(CounterMetric.CATALOG_SERVICE_QUERY, "x".repeat(70_000)).add(1);
-      time.advance(StatsdExporter.INTERVAL);
+      time.advance(AgentMetrics.EXPORT_INTERVAL);
 
       assertThat(receive(2))
           .containsExactlyInAnyOrder(
@@ -113,18 +119,21 @@ class StatsdExporterTest {
         AgentMetrics metrics =
             metrics(new StatsdConfig("", "127.0.0.1:" + statsite.getLocalPort(), "", List.of()))) {
       statsite.setSoTimeout(TIMEOUT_MILLIS);
-      recordOneOfEach(metrics);
-      assertThat(firstLine(statsite)).isEqualTo("consul.catalog.service.query.web:5|c");
+      metrics.gauge(GaugeMetric.STATE_NODES, () -> 3, "dc1");
+      time.advance(AgentMetrics.EXPORT_INTERVAL);
+      assertThat(firstLine(statsite)).isEqualTo("consul.node1.state.nodes.dc1:3|g");
 
-      statsite.setSoTimeout(10);
-      Await.until(() -> {
-        recordOneOfEach(metrics);
-        try {
-          return firstLine(statsite).endsWith("web:5|c");
-        } catch (IOException _) {
-          return false;
-        }
-      });
+      try (Socket second = statsite.accept()) {
+        Await.until(() -> {
+          metrics.sample(SampleMetric.KVS_APPLY).recordValue(2);
+          try {
+            return second.getInputStream().available() > 0;
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+        assertThat(firstLine(second)).isEqualTo("consul.kvs.apply:2|ms");
+      }
     }
   }
 
@@ -145,16 +154,28 @@ class StatsdExporterTest {
             true,
             false,
             collectors,
+            TelemetryConfig.DEFAULT.otlp(),
             TelemetryConfig.DEFAULT.certificates());
     return new AgentMetrics(config, "node1", time, time);
   }
 
-  private void recordOneOfEach(Metrics metrics) {
+  /// Values are lost until the exporter is connected, but a gauge waits. Returns its lines.
+  @CanIgnoreReturnValue
+  private List<String> awaitConnections(Metrics metrics, int exporters) throws IOException {
+    metrics.gauge(GaugeMetric.STATE_NODES, () -> 3e10, "dc1");
+    time.advance(AgentMetrics.EXPORT_INTERVAL);
+    return receive(exporters);
+  }
+
+  /// Returns the lines that arrive.
+  private List<String> sendOneOfEach(Metrics metrics) throws IOException {
+    List<String> lines = awaitConnections(metrics, 1);
     metrics.counter(CounterMetric.CATALOG_SERVICE_QUERY, "web").add(2);
     metrics.counter(CounterMetric.CATALOG_SERVICE_QUERY, "web").add(3);
     metrics.sample(SampleMetric.KVS_APPLY).record(1_500_000);
-    metrics.gauge(GaugeMetric.STATE_NODES, () -> 3e10, "dc1");
-    time.advance(StatsdExporter.INTERVAL);
+    time.advance(AgentMetrics.EXPORT_INTERVAL);
+    lines.addAll(receive(2));
+    return lines;
   }
 
   private List<String> receive(int atLeast) throws IOException {
@@ -170,9 +191,12 @@ class StatsdExporterTest {
 
   private static String firstLine(ServerSocket server) throws IOException {
     try (Socket connection = server.accept()) {
-      connection.setSoTimeout(TIMEOUT_MILLIS);
-      return new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
-          .readLine();
+      return firstLine(connection);
     }
+  }
+
+  private static String firstLine(Socket connection) throws IOException {
+    connection.setSoTimeout(TIMEOUT_MILLIS);
+    return new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8)).readLine();
   }
 }
