@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.consulkv.server.mesh.ca.SpiffeIds;
+import org.consulkv.server.security.spiffe.SpiffeIds;
 
 /// Trusts the configured authorities, but never a certificate that the authority for services has
 /// issued. That matters if an operator uses one root for both agents and services.

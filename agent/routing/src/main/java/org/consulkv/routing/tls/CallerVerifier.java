@@ -16,7 +16,7 @@ import org.consulkv.base.tls.HostNames;
 import org.consulkv.pki.Issuer;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.rpc.RpcTls;
-import org.consulkv.server.mesh.ca.SpiffeIds;
+import org.consulkv.server.security.spiffe.SpiffeIds;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

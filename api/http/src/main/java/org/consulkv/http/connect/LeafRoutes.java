@@ -27,7 +27,7 @@ import org.consulkv.server.engine.gateway.TokenWatch;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.json.JsonMapping;
-import org.consulkv.server.mesh.ca.SpiffeIds;
+import org.consulkv.server.security.spiffe.SpiffeIds;
 
 /// `/v1/agent/connect/ca/leaf/:service`.
 public final class LeafRoutes {

@@ -21,6 +21,7 @@ import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.server.security.spiffe.SpiffeIds;
 import org.consulkv.state.connect.ServiceCa;
 import org.consulkv.state.connect.ServiceCa.Root;
 import org.consulkv.state.connect.ServiceCa.Signer;

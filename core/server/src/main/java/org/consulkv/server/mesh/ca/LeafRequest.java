@@ -13,6 +13,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
+import org.consulkv.server.security.spiffe.SpiffeIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

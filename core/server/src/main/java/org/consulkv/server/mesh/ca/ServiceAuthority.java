@@ -28,6 +28,7 @@ import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.LocalReplica;
 import org.consulkv.server.mesh.ca.CaClient.Signed;
+import org.consulkv.server.security.spiffe.SpiffeIds;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigQueries;

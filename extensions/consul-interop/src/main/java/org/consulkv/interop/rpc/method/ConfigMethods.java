@@ -23,6 +23,7 @@ import org.consulkv.interop.rpc.wire.Shape;
 import org.consulkv.interop.rpc.wire.Shapes;
 import org.consulkv.interop.rpc.wire.WireDecoder;
 import org.consulkv.interop.rpc.wire.WireEncoder;
+import org.consulkv.server.discovery.catalog.ProxyDefaultsRead;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.server.format.json.Json;
@@ -32,7 +33,6 @@ import org.consulkv.server.mesh.configentry.ConfigAnswers;
 import org.consulkv.server.mesh.configentry.ConfigEntries;
 import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.server.mesh.configentry.ConfigSelectors;
-import org.consulkv.server.mesh.configentry.ProxyDefaultsRead;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package org.consulkv.server.mesh.configentry;
+package org.consulkv.server.discovery.catalog;
 
 import static org.consulkv.state.configentry.ConfigEntry.PROXY_DEFAULTS;
 import static org.consulkv.state.configentry.ConfigEntry.SERVICE_DEFAULTS;

@@ -1,4 +1,4 @@
-package org.consulkv.server.mesh.ca;
+package org.consulkv.server.security.spiffe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -24,25 +24,25 @@ public final class SpiffeIds {
       Pattern.compile("spiffe://[^/]+\\.consul(/ns/[^/]+/dc/[^/]+/svc/[^/]+)?");
 
   /// Consul has issued some certificates of agents with a placeholder as their trust domain.
-  static final Pattern AGENT =
+  public static final Pattern AGENT =
       Pattern.compile("spiffe://(?<host>[^/]+)/agent/client/dc/(?<dc>[^/]+)/id/(?<name>[^/?#]+)");
 
-  static final Pattern SERVICE =
+  public static final Pattern SERVICE =
       Pattern.compile("spiffe://(?<host>[^/]+)/ns/default/dc/(?<dc>[^/]+)/svc/(?<name>[^/?#]+)");
 
   private SpiffeIds() {}
 
-  static String ofAuthority(String trustDomain) {
+  public static String ofAuthority(String trustDomain) {
     return "spiffe://" + trustDomain;
   }
 
-  static String ofService(String trustDomain, String datacenter, String service) {
+  public static String ofService(String trustDomain, String datacenter, String service) {
     requireServiceName(service);
     return ofAuthority(trustDomain) + "/ns/default/dc/" + datacenter + "/svc/" + segment(service);
   }
 
   /// @throws ApiException if the name of the node is too long
-  static String ofAgent(String trustDomain, String datacenter, String node) {
+  public static String ofAgent(String trustDomain, String datacenter, String node) {
     if (node.length() > MAX_NAME) {
       throw new ApiException(
           ErrorKind.BAD_REQUEST, "Invalid node name: longer than " + MAX_NAME + " characters");
@@ -61,7 +61,7 @@ public final class SpiffeIds {
   }
 
   /// Whether the only URI of a certificate names a client agent of a datacenter.
-  static boolean namesAgent(X509Certificate certificate, String datacenter)
+  public static boolean namesAgent(X509Certificate certificate, String datacenter)
       throws CertificateParsingException {
     return agentId(certificate).filter(id -> Ascii.same(id.group("dc"), datacenter)).isPresent();
   }
@@ -75,7 +75,7 @@ public final class SpiffeIds {
   /// Decodes the name in an id that has matched [#AGENT] or [#SERVICE].
   ///
   /// @throws IllegalArgumentException if it is malformed
-  static String name(Matcher id) {
+  public static String name(Matcher id) {
     return URI.create("/" + id.group("name")).getPath().substring(1);
   }
 
