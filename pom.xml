@@ -54,6 +54,7 @@
     <module>api/cli</module>
     <module>extensions/auto-join</module>
     <module>extensions/login</module>
+    <module>extensions/mesh</module>
     <module>extensions/consul-interop</module>
     <module>app</module>
     <module>sdk/embedded</module>

@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>${project.groupId}</groupId>
+      <artifactId>consul-kv-mesh</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
       <artifactId>consul-kv-testkit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

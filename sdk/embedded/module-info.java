@@ -24,6 +24,7 @@ module org.consulkv.embedded {
   requires org.consulkv.interop;
   requires org.consulkv.login;
   requires org.consulkv.membership;
+  requires org.consulkv.mesh;
   requires org.consulkv.pki;
   requires org.consulkv.ports;
   requires org.consulkv.registry;

@@ -53,7 +53,7 @@ final class AgentCommands implements AgentRuntime {
             paths.stream().map(Path::of).toList(),
             Optional.of(format).filter(text -> !text.isEmpty()));
     try {
-      ConfigLoader.LoadedConfig loaded = SecureMode.check(input);
+      ConfigLoader.LoadedConfig loaded = Extensions.checked(SecureMode.check(input));
       TlsFiles.requireSupported(loaded.config().https().cipherSuites());
       TlsFiles.requireSupported(loaded.config().rpcTls().certificates().cipherSuites());
       return new Validation("", loaded.warnings());

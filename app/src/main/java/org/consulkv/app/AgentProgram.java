@@ -51,7 +51,7 @@ final class AgentProgram {
     PrintStream stderr = new PrintStream(err, true, UTF_8);
     JdkThreads.start();
     List<Runnable> earlyMessages = new ArrayList<>();
-    LoadedConfig loaded = secure.load(earlyMessages::add);
+    LoadedConfig loaded = Extensions.checked(secure.load(earlyMessages::add));
     AgentConfig config = loaded.config();
     configureJdk();
     configureNetty();
@@ -78,7 +78,7 @@ final class AgentProgram {
           new AgentDependencies(
               identity,
               log,
-              secure::load,
+              () -> Extensions.checked(secure.load()),
               clock,
               timers,
               randomSource,

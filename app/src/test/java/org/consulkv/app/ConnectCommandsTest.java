@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.consulkv.mesh.MeshExtension;
 import org.consulkv.server.mesh.ca.CaSettings;
 import org.consulkv.server.mesh.ca.PublicCertificate;
 import org.consulkv.server.mesh.ca.ServiceAuthority;
@@ -121,6 +122,7 @@ class ConnectCommandsTest {
     Await.until(() ->
         agent
             .agent
+            .extension(MeshExtension.class)
             .identities()
             .leaves()
             .cached("db", "")

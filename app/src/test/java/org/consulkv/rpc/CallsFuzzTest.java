@@ -17,6 +17,8 @@ import org.consulkv.interop.takeover.ConsulCalls;
 import org.consulkv.interop.takeover.TakeoverCalls;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.membership.pool.MemberCalls;
+import org.consulkv.mesh.ConfigCalls;
+import org.consulkv.mesh.MeshViewCalls;
 import org.consulkv.registry.keycheck.KeyCheckCalls;
 import org.consulkv.registry.maintenance.MaintenanceCalls;
 import org.consulkv.registry.sync.CatalogCalls;
@@ -28,7 +30,6 @@ import org.consulkv.routing.router.OperationsCodec;
 import org.consulkv.routing.tls.AutoEncryptCalls;
 import org.consulkv.runtime.bootstrap.ClusterCalls;
 import org.consulkv.runtime.connect.CaCalls;
-import org.consulkv.runtime.connect.ConfigCalls;
 import org.consulkv.runtime.diagnostics.DiagnosticsCalls;
 import org.consulkv.runtime.diagnostics.LoadCalls;
 import org.consulkv.state.Command;
@@ -67,6 +68,7 @@ public class CallsFuzzTest extends FuzzTarget {
           LoadCalls.class,
           MaintenanceCalls.class,
           MemberCalls.class,
+          MeshViewCalls.class,
           QueryCalls.class,
           TakeoverCalls.class,
           DiagnosticsCalls.class,

@@ -39,10 +39,7 @@ import org.consulkv.config.source.Host;
 import org.consulkv.config.telemetry.LogConfig;
 import org.consulkv.config.telemetry.TelemetryConfig;
 import org.consulkv.server.discovery.removal.BrakeSettings;
-import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.settings.HealthThresholds;
-import org.consulkv.server.mesh.configentry.ConfigEntries;
-import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue;
 
@@ -83,7 +80,7 @@ public record AgentConfig(
     TlsConfig https,
     RpcTlsConfig rpcTls,
     Definitions definitions,
-    List<ConfigEntry> configEntries) {
+    List<ConfigValue.Fields> configEntries) {
   public AgentConfig {
     configEntries = List.copyOf(configEntries);
     watches = List.copyOf(watches);
@@ -136,19 +133,31 @@ public record AgentConfig(
         configEntries(values));
   }
 
-  private static List<ConfigEntry> configEntries(ConfigValues values) {
-    List<ConfigEntry> entries = new ArrayList<>();
+  /// The keys that this configuration uses, and that only an extension can give an effect.
+  public List<String> extensionKeys() {
+    List<String> keys = new ArrayList<>();
+    if (connect.isRequested(role.dev())) {
+      keys.add("connect");
+    }
+    if (!connect.defaultIntentionPolicy().isEmpty()) {
+      keys.add("default_intention_policy");
+    }
+    if (!configEntries.isEmpty()) {
+      keys.add("config_entries");
+    }
+    return keys;
+  }
+
+  /// The entries as they are written. The service mesh knows their kinds, and validates them.
+  private static List<ConfigValue.Fields> configEntries(ConfigValues values) {
+    List<ConfigValue.Fields> entries = new ArrayList<>();
     String path = "config_entries.bootstrap";
     for (Object element : values.list(path)) {
       String where = path + "[" + entries.size() + "]";
       if (!(ConfigTree.of(element) instanceof ConfigValue.Fields fields)) {
         throw new ConfigException(where + " must be a configuration entry");
       }
-      try {
-        entries.add(ConfigEntries.parse(fields));
-      } catch (ApiException e) {
-        throw new ConfigException(where + ": " + e.getMessage());
-      }
+      entries.add(fields);
     }
     return entries;
   }

@@ -10,7 +10,6 @@ import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
-import org.consulkv.state.configentry.ConfigEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -158,49 +157,5 @@ class MeshDefinitionTest {
   void refusesInvalidDefinitions(String fields, String why) {
     assertThatThrownBy(() -> service("service { name = \"web\" " + fields + " }"))
         .hasMessageContaining(why);
-  }
-
-  private static List<ConfigEntry> entries(String bootstrap) {
-    return ConfigLoader.check(
-            new ConfigInput(
-                true,
-                List.of(),
-                Optional.empty(),
-                List.of("config_entries { " + bootstrap + " }"),
-                List.of()))
-        .config()
-        .configEntries();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "bootstrap = [{ kind = \"proxy-defaults\" name = \"global\" config { a_b = 1 } }]",
-        "bootstrap { kind = \"proxy-defaults\" name = \"global\" config { a_b = 1 } }",
-        "bootstrap = [{ Kind = \"proxy-defaults\" Name = \"global\" Config = { a_b = 1.0 } }]",
-      })
-  void readsConfigurationEntries(String bootstrap) {
-    ConfigEntry entry = entries(bootstrap).getFirst();
-    assertThat(entry.kind()).isEqualTo("proxy-defaults");
-    assertThat(entry.data().object("Config").number("a_b")).isEqualTo(1);
-  }
-
-  @Test
-  void readsSeveralConfigurationEntriesOrNone() {
-    assertThat(entries("bootstrap { kind = \"mesh\" } bootstrap { kind = \"mesh\" }")).hasSize(2);
-    assertThat(entries("bootstrap = []")).isEmpty();
-    assertThat(entries("")).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "bootstrap = [{ kind = \"mesh\" }, 7] | config_entries.bootstrap[1] must be",
-        "bootstrap = [{ name = \"x\" }] | config_entries.bootstrap[0]: Bad request",
-        "bootstrap = [{ kind = \"proxy-defaults\" name = \"x\" }] | only \"global\" is supported",
-      })
-  void refusesInvalidConfigurationEntries(String bootstrap, String why) {
-    assertThatThrownBy(() -> entries(bootstrap)).hasMessageContaining(why);
   }
 }

@@ -19,7 +19,6 @@ import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.routing.tls.NodeClaims;
-import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.self.AgentSelf;
@@ -93,8 +92,10 @@ public interface Agent extends AutoCloseable {
   /// The extensions that this agent was started with.
   List<Extension> extensions();
 
-  /// Issues certificates to services.
-  ServiceIdentities identities();
+  /// @throws java.util.NoSuchElementException if this agent was started without that extension
+  default <T extends Extension> T extension(Class<T> type) {
+    return extensions().stream().filter(type::isInstance).map(type::cast).findAny().orElseThrow();
+  }
 
   /// This agent's own services and checks.
   LocalState local();

@@ -38,12 +38,12 @@ import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.routing.tls.AutoEncryptClient;
 import org.consulkv.routing.tls.AutoEncryptHandler;
 import org.consulkv.routing.tls.NodeClaims;
-import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.runtime.diagnostics.CertificateProbe;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.DiagnosticsCollector;
 import org.consulkv.runtime.diagnostics.ForeignMembers;
+import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.diagnostics.ServerLinks;
 import org.consulkv.runtime.diagnostics.TokenProbe;
 import org.consulkv.runtime.reload.ReloadableConfig;
@@ -280,7 +280,7 @@ record ClusterNode(
   Diagnostics startDiagnostics(
       Supplier<AgentConfig> config,
       ClusterMembership cluster,
-      ServiceIdentities identities,
+      Supplier<List<MonitoredCertificate>> certificates,
       List<Extension> extensions,
       Clock clock) {
     var diagnostics =
@@ -294,7 +294,7 @@ record ClusterNode(
                     .orElse(ForeignMembers.NONE),
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
-            new CertificateProbe(tls()::certificateExpiry, identities::rootExpiry));
+            new CertificateProbe(tls()::certificateExpiry, certificates));
     diagnostics.addTo(rpcMethods.behind(RequestGate.opened())); // also while the server starts
     return diagnostics;
   }

@@ -1,12 +1,15 @@
 package org.consulkv.runtime;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.consulkv.config.AgentConfig;
 import org.consulkv.membership.AddressFinder;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.runtime.diagnostics.ForeignMembers;
+import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
 
@@ -23,6 +26,18 @@ import org.consulkv.server.Server;
 ///
 /// Threading: started and closed by the thread that runs the agent.
 public interface Extension extends AutoCloseable {
+  /// Those of [AgentConfig#extensionKeys] that this extension implements. An agent refuses to start
+  /// with a key that none of its extensions has.
+  default List<String> keys() {
+    return List.of();
+  }
+
+  /// Validates the settings whose content only this extension understands. The program calls it
+  /// whenever it has loaded a configuration, also for `consul validate`, so it needs no [#start].
+  ///
+  /// @throws org.consulkv.config.source.ConfigException if one is invalid
+  default void check(AgentConfig config) {}
+
   /// Returns the finder for entries of `retry_join` that are not addresses, if this extension has
   /// one. Called before [#start], because an agent joins its cluster while it is being assembled.
   default Optional<AddressFinder> addressFinder(Clock clock) {
@@ -50,6 +65,11 @@ public interface Extension extends AutoCloseable {
   /// Returns findings for `consul doctor`, if this extension has any. Called on any thread.
   default Optional<ForeignMembers> foreignMembers() {
     return Optional.empty();
+  }
+
+  /// The certificates whose expiry the agent reports. Any thread may call it, also before [#start].
+  default List<MonitoredCertificate> certificates() {
+    return List.of();
   }
 
   /// Stops the tasks, before the agent's own components stop. Also called if [#start] has failed,

@@ -40,9 +40,9 @@ import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.routing.router.Router;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.routing.tls.NodeClaims;
-import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
+import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.runtime.self.AgentSelfBuilder;
 import org.consulkv.runtime.server.ServerHealthGauges;
@@ -75,8 +75,6 @@ public final class RunningAgent implements Agent {
   private final DatacenterKeyrings keyrings;
   private final Diagnostics diagnostics;
   private final ClusterLoad load;
-
-  private final ServiceIdentities identities;
 
   private final Views views;
   private final LastKnown lastKnown;
@@ -113,16 +111,7 @@ public final class RunningAgent implements Agent {
             cluster::fire,
             WorkerThreads.of("events", 1));
     cluster.onEvent(events::receive);
-    identities =
-        new ServiceIdentities(
-            config,
-            node.server(),
-            node.operations(),
-            node.tokens(),
-            metrics,
-            dependencies.clock(),
-            dependencies.timers(),
-            dependencies.randomSource());
+
     var maintenance =
         new MaintenanceRelay(
             cluster,
@@ -138,7 +127,7 @@ public final class RunningAgent implements Agent {
 
     diagnostics =
         node.startDiagnostics(
-            this::config, cluster, identities, this.extensions, dependencies.clock());
+            this::config, cluster, this::certificates, this.extensions, dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
     views =
         Views.start(config, dependencies, node.operations(), cluster::size, local.state(), metrics);
@@ -179,6 +168,11 @@ public final class RunningAgent implements Agent {
       AgentNetwork network,
       CompletableFuture<Integer> ended) {
     AgentConfig config = loaded.config();
+    for (String key : config.extensionKeys()) {
+      if (extensions.stream().noneMatch(it -> it.keys().contains(key))) {
+        throw new AgentException(key + " needs an extension that this agent does not have");
+      }
+    }
     FileDescriptorLimit.requireEnoughFor(config.limits().httpMaxConnsPerClient());
     AgentMetrics metrics =
         new AgentMetrics(config.telemetry(), config.node().name(), given.clock(), given.timers());
@@ -222,7 +216,7 @@ public final class RunningAgent implements Agent {
               local,
               ended,
               List.of(removeState, removeAgent));
-      rollback.add(agent.identities::close);
+
       rollback.add(agent.views::close);
       rollback.add(agent.lastKnown::close);
       extensions.forEach(extension -> rollback.add(extension::close));
@@ -272,15 +266,12 @@ public final class RunningAgent implements Agent {
     }
   }
 
+  private List<MonitoredCertificate> certificates() {
+    return extensions.stream().flatMap(it -> it.certificates().stream()).toList();
+  }
+
   private void registerGauges() {
-    identities
-        .replicator()
-        .ifPresent(replicator -> {
-          metrics.gauge(
-              GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_STATUS,
-              () -> replicator.isHealthy() ? 1 : 0);
-          metrics.gauge(GaugeMetric.LEADER_REPLICATION_CONFIG_ENTRIES_INDEX, replicator::index);
-        });
+
     ProcessGauges.register(metrics);
     if (config().telemetry().hostMetrics()) {
       Path disk = config().process().dataDir().orElse(Path.of("/"));
@@ -292,8 +283,7 @@ public final class RunningAgent implements Agent {
         new CertificateExpiry(metrics, config().telemetry().certificates(), dependencies.clock());
     boolean issued = config().rpcTls().autoEncrypt().tls();
     expiry.monitor(GaugeMetric.AGENT_TLS_CERT_EXPIRY, node.tls()::certificateExpiry, issued);
-    expiry.monitor(GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY, identities::rootExpiry, false);
-    expiry.monitor(GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY, identities::signerExpiry, true);
+    certificates().forEach(it -> expiry.monitor(it.gauge(), it.expiry(), it.renewed()));
     node.server()
         .ifPresent(server -> ServerHealthGauges.register(metrics, server, cluster, config()));
   }
@@ -393,11 +383,6 @@ public final class RunningAgent implements Agent {
   @Override
   public List<Extension> extensions() {
     return extensions;
-  }
-
-  @Override
-  public ServiceIdentities identities() {
-    return identities;
   }
 
   @Override
@@ -504,8 +489,6 @@ public final class RunningAgent implements Agent {
     lastKnown.close();
     views.close();
     extensions.reversed().forEach(Extension::close);
-
-    identities.close();
     local.close();
     metrics.close();
     node.close();

@@ -273,6 +273,21 @@ class RunningAgentTest {
         .hasMessageContainingAll("provider=k8s", "without the extension auto-join");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "config_entries { bootstrap { kind = \"mesh\" } }",
+        "connect { ca_config { leaf_cert_ttl = \"2h\" } }",
+        "default_intention_policy = \"deny\""
+      })
+  void refusesSettingsThatNeedAMissingExtension(String setting) {
+    services = setting;
+
+    assertThatThrownBy(this::start)
+        .isInstanceOf(AgentException.class)
+        .hasMessageStartingWith(setting.substring(0, setting.indexOf(' ')) + " needs an extension");
+  }
+
   @Test
   void failsToStartOnPortsInUse() {
     try (RunningAgent _ = start()) {

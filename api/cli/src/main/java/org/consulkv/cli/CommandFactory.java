@@ -24,11 +24,6 @@ import org.consulkv.cli.catalog.ServicesRegister;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.completion.CompletionCommands;
-import org.consulkv.cli.configentry.ConfigDelete;
-import org.consulkv.cli.configentry.ConfigList;
-import org.consulkv.cli.configentry.ConfigRead;
-import org.consulkv.cli.configentry.ConfigWrite;
-import org.consulkv.cli.connect.ConnectCommands;
 import org.consulkv.cli.debug.Debug;
 import org.consulkv.cli.doctor.Doctor;
 import org.consulkv.cli.event.Event;
@@ -135,10 +130,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "catalog services" -> new CatalogServices();
       case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
           CompletionCommands.find(name);
-      case "config delete" -> new ConfigDelete(agent.hclReader());
-      case "config list" -> new ConfigList();
-      case "config read" -> new ConfigRead();
-      case "config write" -> new ConfigWrite(agent.hclReader());
+
       case "event" -> new Event();
       case "keyring" -> new Keyring();
       case "lock" -> new Lock();
@@ -158,15 +150,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "tls ca create" -> new TlsCaCreate();
       case "tls cert create" -> new TlsCertCreate();
       case "troubleshoot ports" -> new TroubleshootPorts();
-      case "connect ca get-config",
-          "connect ca set-config",
-          "intention check",
-          "intention create",
-          "intention delete",
-          "intention get",
-          "intention list",
-          "intention match" ->
-          ConnectCommands.find(name);
+
       case "acl translate-rules" -> new TranslateRules(agent::translateRules);
 
       default ->

@@ -119,10 +119,9 @@ final class HelpPages {
       case "acl token" -> "Manages tokens, which authorize requests";
       case "catalog" -> "Lists datacenters, nodes and services";
       case "completion" -> "Sets up tab completion for bash and zsh";
-      case "config" -> "Manages configuration entries, which the servers store";
+
       case "connect" -> "Manages certificates for services; proxies are not available";
-      case "connect ca" -> "Configures the authority that signs certificates for services";
-      case "intention" -> "Manages which services may connect to each other";
+
       case "kv" -> "Reads and writes keys, with their TTLs, health and history";
 
       case "operator" -> "Inspects and repairs the group of servers";

@@ -33,12 +33,6 @@ import org.consulkv.http.audit.AuditedCalls;
 import org.consulkv.http.catalog.CatalogRoutes;
 import org.consulkv.http.catalog.HealthRoutes;
 import org.consulkv.http.catalog.RegisterRoutes;
-import org.consulkv.http.configentry.ConfigRoutes;
-import org.consulkv.http.connect.AuthorizeRoutes;
-import org.consulkv.http.connect.CaRoutes;
-import org.consulkv.http.connect.DiscoveryChainRoutes;
-import org.consulkv.http.connect.IntentionRoutes;
-import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.diagnostics.DoctorRoutes;
@@ -283,13 +277,7 @@ public final class HttpServer implements AutoCloseable {
         .addTo(routes, config.maxTxnBytes());
     new SessionRoutes(reading).addTo(routes);
     new QueryRoutes(reading).addTo(routes);
-    new ConfigRoutes(reading).addTo(routes);
-    var ca = new CaRoutes(reading);
-    ca.addTo(routes);
-    new DiscoveryChainRoutes(reading, ca).addTo(routes);
-    new LeafRoutes(reading, agent.identities().leaves()).addTo(routes);
-    new IntentionRoutes(reading).addTo(routes);
-    new AuthorizeRoutes(reading).addTo(routes);
+
     new EventRoutes(reading, agent.events()).addTo(routes);
     new CatalogRoutes(reading, agent::datacenters, agent.metrics()).addTo(routes);
 

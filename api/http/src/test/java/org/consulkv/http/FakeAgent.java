@@ -45,7 +45,6 @@ import org.consulkv.routing.router.Router;
 import org.consulkv.routing.tls.AgentTls;
 import org.consulkv.runtime.Agent;
 import org.consulkv.runtime.Extension;
-import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.runtime.diagnostics.ClusterLoad;
 import org.consulkv.runtime.diagnostics.Diagnostics;
 import org.consulkv.runtime.diagnostics.Diagnostics.ServerDiagnostics;
@@ -79,7 +78,6 @@ final class FakeAgent implements Agent {
   private final Cluster cluster;
   private final Views views;
   private final Registrations registrations;
-  private final ServiceIdentities identities;
 
   /// Those that `META-INF/services` lists in the test resources of the module whose tests run.
   private final List<Extension> extensions =
@@ -132,9 +130,7 @@ final class FakeAgent implements Agent {
             CachePolicy.of(config),
             view -> view);
     server.ifPresent(it -> it.failOverTo(QueryFailover.through(cluster, this::datacenters)));
-    identities =
-        new ServiceIdentities(
-            config, server, cluster, tokens, metrics(), clock, timers, randomSource);
+
     var runners =
         new CheckRunners(
             CheckSettings.DEFAULT,
@@ -231,11 +227,6 @@ final class FakeAgent implements Agent {
   @Override
   public List<Extension> extensions() {
     return extensions;
-  }
-
-  @Override
-  public ServiceIdentities identities() {
-    return identities;
   }
 
   @Override

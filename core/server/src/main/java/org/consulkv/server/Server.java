@@ -494,6 +494,11 @@ public final class Server implements AutoCloseable {
     return log.leads();
   }
 
+  /// As [ReplicatedLog#onLeadership]. The listener is also called if this server leads already.
+  public void onLeadership(ReplicatedLog.LeadershipListener listener) {
+    log.onLeadership(listener);
+  }
+
   /// Index of the last log entry that was applied here. Cheap enough to call for every request.
   public long appliedIndex() {
     return log.appliedIndex();

@@ -31,12 +31,14 @@ import org.consulkv.http.HttpServer;
 import org.consulkv.interop.InteropExtension;
 import org.consulkv.login.LoginExtension;
 import org.consulkv.membership.pool.AgentNetwork;
+import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
 import org.consulkv.ports.Timers;
+import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.SyncReads;
@@ -85,7 +87,7 @@ public final class EmbeddedAgent implements AutoCloseable {
                   random,
                   builder.reachable,
                   CompletableFuture.completedStage(null)),
-              List.of(new AutoJoinExtension(), new LoginExtension(), new InteropExtension()),
+              extensions(),
               AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
       builder.registries.forEach(agent.metrics()::exportTo);
@@ -197,9 +199,15 @@ public final class EmbeddedAgent implements AutoCloseable {
         .map(address -> URI.create(scheme + "://" + address));
   }
 
+  private static List<Extension> extensions() {
+    return List.of(
+        new MeshExtension(), new AutoJoinExtension(), new LoginExtension(), new InteropExtension());
+  }
+
   private static LoadedConfig load(ConfigInput input) {
     LoadedConfig loaded = ConfigLoader.load(input);
     AgentConfig config = loaded.config();
+    extensions().forEach(extension -> extension.check(config));
     refuse("watches", !config.watches().isEmpty());
     refuse("consul_clients", config.consulClients().enabled());
     refuse("pid_file", config.process().pidFile().isPresent());

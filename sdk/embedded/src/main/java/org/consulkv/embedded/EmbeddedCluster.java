@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.embedding.TestControls;
@@ -208,7 +209,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     for (EmbeddedAgent server : servers) {
       run(server.server(), new TestControls.ClearLockDelays());
       server.running().events().clear();
-      server.running().identities().leaves().clear();
+      server.running().extension(MeshExtension.class).identities().leaves().clear();
     }
   }
 

@@ -66,7 +66,7 @@ final class ViewEncoding {
       ViewCalls.SERVICE_TAGS.converted(
           Map.class, tags -> mapValues(tags, List::copyOf), tags -> mapValues(tags, TreeSet::new));
 
-  /// The cacheable operations, apart from prepared queries and those of DNS.
+  /// The cacheable operations, apart from prepared queries and those of DNS and extensions.
   static final List<RemoteOperation<?, ?>> OPERATIONS =
       List.of(
           RemoteOperation.<ViewChanges.Result, ViewChanges<?>>read(
@@ -85,9 +85,7 @@ final class ViewEncoding {
           RemoteOperation.read(
               new CallMethod<>(
                   ViewCalls.SELECTED_SERVICES.name(), ViewCalls.SERVICE_SELECTION, TAGS)),
-          RemoteOperation.action(ViewCalls.DATACENTERS),
-          RemoteOperation.read(ViewCalls.MATCH),
-          RemoteOperation.read(ViewCalls.CHAIN));
+          RemoteOperation.action(ViewCalls.DATACENTERS));
 
   private ViewEncoding() {}
 

@@ -28,7 +28,6 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.view.Subject;
 import org.consulkv.server.engine.view.View;
 import org.consulkv.server.keyvalue.kv.KeySubject;
-import org.consulkv.server.mesh.intention.IntentionReads;
 import org.consulkv.state.acl.AclCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.history.HistoryCommand;
@@ -135,7 +134,6 @@ class SavedViewsTest {
             new InstanceLookup("web", HealthReads.Target.DIRECT, "n1"),
             new CatalogReads.Services(),
             new CatalogReads.SelectedServices(Map.of(), "ServicePort == 80"),
-            new IntentionReads.Matching(true, Map.of("web", "web")),
             new Datacenters());
     var first = new Run("id", "");
     List<List<?>> rows = subjects.stream().<List<?>>map(it -> first.await(it).rows()).toList();

@@ -4,8 +4,6 @@ import java.util.List;
 import org.consulkv.config.source.ConfigException;
 import org.consulkv.config.source.ConfigValues;
 import org.consulkv.pki.KeyEncryption;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.mesh.ca.CaSettings;
 import org.consulkv.state.configentry.ConfigTree;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
@@ -14,12 +12,12 @@ import org.consulkv.state.configentry.ConfigValue.Fields;
 ///
 /// @param explicit whether the configuration sets `enabled` to true, which is also the default
 /// @param defaultIntentionPolicy `allow` or `deny`; empty to follow `acl.default_policy`
-/// @param ca applies when the authority is created; later changes need the API
+/// @param ca `ca_config` as it is written. The service mesh validates it.
 public record ConnectConfig(
     boolean enabled,
     boolean explicit,
     String defaultIntentionPolicy,
-    CaSettings ca,
+    Fields ca,
     KeyEncryption caEncryption) {
   public ConnectConfig {
     if (!List.of("", "allow", "deny").contains(defaultIntentionPolicy)) {
@@ -30,36 +28,36 @@ public record ConnectConfig(
   public static ConnectConfig of(ConfigValues values) {
     boolean explicit = values.flag("connect.enabled");
     boolean enabled = explicit || !values.has("connect.enabled");
-    if (!values.nonEmptyText("connect.ca_provider").equals(CaSettings.PROVIDER) && enabled) {
+    if (!values.nonEmptyText("connect.ca_provider").equals("consul") && enabled) {
       throw new ConfigException("connect.ca_provider: only \"consul\" is supported");
     }
     return new ConnectConfig(
         enabled,
         explicit,
         values.text("default_intention_policy"),
-        enabled ? ca(values) : CaSettings.DEFAULT,
+        enabled ? ca(values) : Fields.NONE,
         encryption(values));
   }
 
-  private static CaSettings ca(ConfigValues values) {
+  /// Whether the configuration asks for the service mesh, which it has by default only if the agent
+  /// has that extension.
+  ///
+  /// @param dev whether the agent runs with `-dev`, which sets `enabled`
+  public boolean isRequested(boolean dev) {
+    return (explicit && !dev) || !ca.equals(Fields.NONE) || !caEncryption.keys().isEmpty();
+  }
+
+  private static Fields ca(ConfigValues values) {
     Object given = values.any("connect.ca_config");
     if (given == null) {
-      return CaSettings.DEFAULT;
+      return Fields.NONE;
     }
     if (!(ConfigTree.of(
             given instanceof List<?> blocks && blocks.size() == 1 ? blocks.getFirst() : given)
         instanceof Fields fields)) {
       throw new ConfigException("connect.ca_config must be one block");
     }
-    try {
-      CaSettings settings = CaSettings.parse(fields);
-      if (settings.hasRoot() && !settings.hasKey()) {
-        throw new ConfigException("connect.ca_config: root_cert needs private_key");
-      }
-      return settings;
-    } catch (ApiException e) {
-      throw new ConfigException("connect.ca_config: " + e.getMessage());
-    }
+    return fields;
   }
 
   private static KeyEncryption encryption(ConfigValues values) {

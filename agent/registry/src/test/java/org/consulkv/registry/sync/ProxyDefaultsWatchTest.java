@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import org.consulkv.registry.local.SimulatedAgent;
-import org.consulkv.server.engine.gateway.Envelope;
-import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.catalog.Service;
+import org.consulkv.state.configentry.ConfigCommand;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 import org.consulkv.state.configentry.ConfigValue.Text;
@@ -45,31 +44,19 @@ class ProxyDefaultsWatchTest {
     agent.service(WEB);
     assertThat(config()).isEmpty();
 
-    agent
-        .server
-        .gateway()
-        .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(defaults("web", "http")))
-        .join();
+    agent.server.writes().propose(new ConfigCommand.Set(defaults("web", "http"))).join();
     assertThat(config()).isEqualTo("{\"protocol\":\"http\"}");
 
     agent.service(WEB);
     assertThat(config()).isEqualTo("{\"protocol\":\"http\"}");
 
-    agent
-        .server
-        .gateway()
-        .execute(Envelope.ofSystem(), new ConfigOperations.Delete("service-defaults", "web"))
-        .join();
+    agent.server.writes().propose(new ConfigCommand.Delete("service-defaults", "web")).join();
     assertThat(config()).isEmpty();
   }
 
   @Test
   void updatesProxiesThatWereRegisteredBefore() {
-    agent
-        .server
-        .gateway()
-        .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(defaults("web", "grpc")))
-        .join();
+    agent.server.writes().propose(new ConfigCommand.Set(defaults("web", "grpc"))).join();
     agent.service(WEB);
     assertThat(config()).isEmpty();
     agent.registrations.onProxy(watch::start);

@@ -6,30 +6,29 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.consulkv.config.AgentConfig;
-import org.consulkv.config.cluster.NodeConfig;
 import org.consulkv.config.security.ConnectConfig;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
-import org.consulkv.routing.acl.AclReplication;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.routing.router.Cluster;
-import org.consulkv.routing.router.RemoteOperation;
+import org.consulkv.runtime.Agent;
+import org.consulkv.runtime.diagnostics.MonitoredCertificate;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.mesh.ca.CaClient;
 import org.consulkv.server.mesh.ca.CaMaintenance;
 import org.consulkv.server.mesh.ca.CaMaintenance.Creation;
+import org.consulkv.server.mesh.ca.CaSettings;
 import org.consulkv.server.mesh.ca.PublicCertificate;
 import org.consulkv.server.mesh.ca.ServiceAuthority;
-import org.consulkv.server.mesh.configentry.CompareEntries;
-import org.consulkv.server.mesh.configentry.ConfigReplicator;
 import org.consulkv.state.connect.ServiceCa;
-import org.consulkv.telemetry.metrics.Metrics;
+import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.jspecify.annotations.Nullable;
 
-/// Assembles the parts of an agent that issue certificates to services and replicate intentions.
+/// Assembles the parts of an agent that issue certificates to services .
 ///
 /// Threading: thread-safe.
 public final class ServiceIdentities implements AutoCloseable {
@@ -38,21 +37,16 @@ public final class ServiceIdentities implements AutoCloseable {
   private final LeafCache leaves;
   private final @Nullable ServiceAuthority authority;
   private final @Nullable CaMaintenance maintenance;
-  private final Optional<ConfigReplicator> replicator;
 
-  /// @param server empty on a client agent
+  /// @param initial the settings of a new authority
   public ServiceIdentities(
-      AgentConfig config,
-      Optional<Server> server,
-      Cluster cluster,
-      AgentTokens tokens,
-      Metrics metrics,
-      Clock clock,
-      Timers timers,
-      RandomSource random) {
+      Agent agent, CaSettings initial, Clock clock, Timers timers, RandomSource random) {
+    AgentConfig config = agent.config();
+    Optional<Server> server = agent.server();
+    Cluster cluster = agent.cluster();
     Executor mayBlock = Thread::startVirtualThread;
     cluster.add(ClusterAuthority.operations(config.connect()));
-    cluster.add(List.of(replication(config.node())));
+
     if (server.isEmpty()) {
       authority = null;
       maintenance = null;
@@ -65,11 +59,11 @@ public final class ServiceIdentities implements AutoCloseable {
       authority =
           new ServiceAuthority(
               server.get().localReplica(),
-              connect.ca(),
+              initial,
               connect.caEncryption(),
               primary.map(it ->
                   new ServiceAuthority.Primary(
-                      it, () -> tokens.secret(AgentTokens.Kind.REPLICATION))),
+                      it, () -> agent.tokens().secret(AgentTokens.Kind.REPLICATION))),
               clock,
               random);
       server.get().provide(ServiceAuthority.class, authority);
@@ -86,12 +80,8 @@ public final class ServiceIdentities implements AutoCloseable {
             timers,
             random,
             mayBlock,
-            metric -> metrics.counter(metric).add(1),
+            metric -> agent.metrics().counter(metric).add(1),
             LeafCache.MAX_ENTRIES);
-    replicator =
-        server
-            .filter(_ -> !config.node().isInPrimaryDatacenter())
-            .map(it -> startReplication(config.node(), it, cluster, tokens, timers));
   }
 
   /// @throws ApiException if `connect.enabled` is false
@@ -107,35 +97,6 @@ public final class ServiceIdentities implements AutoCloseable {
         : Creation.ON_DEMAND;
   }
 
-  private static RemoteOperation<?, ?> replication(NodeConfig node) {
-    return RemoteOperation.read(ConfigCalls.CHANGES)
-        .accepting(AclReplication.MAX_DIGEST_BYTES, CompareEntries.READ_ALL)
-        .internal()
-        .with(RemoteOperation.Trait.COMPARES, RemoteOperation.Trait.COSTLY)
-        .guardedBy((_, _, _) ->
-            ApiException.refuseUnless(
-                node.isInPrimaryDatacenter(),
-                node.datacenter() + " is not the primary datacenter"));
-  }
-
-  private static ConfigReplicator startReplication(
-      NodeConfig node, Server server, Cluster cluster, AgentTokens tokens, Timers timers) {
-    var replicator =
-        new ConfigReplicator(
-            server.localReplica(),
-            cluster.readerOf(node.primaryDatacenter()),
-            () -> tokens.secret(AgentTokens.Kind.REPLICATION),
-            timers,
-            Thread::startVirtualThread);
-    replicator.start();
-    return replicator;
-  }
-
-  /// Empty except on servers of secondary datacenters.
-  public Optional<ConfigReplicator> replicator() {
-    return replicator;
-  }
-
   public LeafCache leaves() {
     return leaves;
   }
@@ -145,25 +106,32 @@ public final class ServiceIdentities implements AutoCloseable {
     return Objects.requireNonNull(authority).certifiesAgent(chain);
   }
 
-  /// When the active root expires. Empty on a client agent, and before the authority exists.
-  public Optional<Instant> rootExpiry() {
-    return stored().map(ca -> PublicCertificate.of(ca.activeRoot()).notAfter());
+  /// The active root, and the certificate that signs leaves: the root, or the intermediate of a
+  /// secondary datacenter. Neither exists on a client agent, or before the authority is created.
+  public List<MonitoredCertificate> certificates() {
+    return List.of(
+        new MonitoredCertificate(
+            "root certificate for services",
+            GaugeMetric.MESH_ACTIVE_ROOT_CA_EXPIRY,
+            () -> expiry(ServiceCa::activeRoot),
+            false),
+        new MonitoredCertificate(
+            "signing certificate for services",
+            GaugeMetric.MESH_ACTIVE_SIGNING_CA_EXPIRY,
+            () -> expiry(ca -> ca.signer().certificate()),
+            true));
   }
 
-  /// Like [#rootExpiry], for the certificate that signs leaves: the root, or the intermediate of a
-  /// secondary datacenter.
-  public Optional<Instant> signerExpiry() {
-    return stored().map(ca -> PublicCertificate.of(ca.signer().certificate()).notAfter());
-  }
-
-  private Optional<ServiceCa> stored() {
-    return authority == null ? Optional.empty() : authority.stored();
+  private Optional<Instant> expiry(Function<ServiceCa, String> pem) {
+    return Optional.ofNullable(authority)
+        .flatMap(ServiceAuthority::stored)
+        .map(ca -> PublicCertificate.of(pem.apply(ca)).notAfter());
   }
 
   @Override
   public void close() {
     leaves.close();
-    replicator.ifPresent(ConfigReplicator::close);
+
     if (maintenance != null) {
       maintenance.close();
     }

@@ -20,9 +20,9 @@ import org.consulkv.runtime.diagnostics.DiagnosticsCalls.Certificate;
 /// Threading: immutable.
 ///
 /// @param calls the expiry of the loaded certificate for calls between agents
-/// @param serviceRoot the expiry of the root for services
+/// @param others the certificates of extensions
 public record CertificateProbe(
-    Supplier<Optional<Instant>> calls, Supplier<Optional<Instant>> serviceRoot) {
+    Supplier<Optional<Instant>> calls, Supplier<List<MonitoredCertificate>> others) {
 
   /// Blocks.
   List<Certificate> list(AgentConfig config) {
@@ -31,9 +31,10 @@ public record CertificateProbe(
     calls
         .get()
         .ifPresent(end -> all.add(loaded("certificate for calls between agents", end, issued)));
-    serviceRoot
-        .get()
-        .ifPresent(end -> all.add(loaded("root certificate for services", end, false)));
+    others.get().stream()
+        .filter(it -> !it.renewed())
+        .forEach(
+            it -> it.expiry().get().ifPresent(end -> all.add(loaded(it.purpose(), end, false))));
     // While an authority is replaced, the file also has the old one.
     String authorities = config.rpcTls().certificates().caFile();
     if (!authorities.isEmpty()) {

@@ -22,7 +22,6 @@ import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.queuing.WorkerThreads;
 import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.VerifiedServers;
-import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.rpc.CallerRole;
@@ -43,14 +42,11 @@ import org.consulkv.server.ClusterContext;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.operator.RaftOperations;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
-import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.gateway.RequestLimit;
 import org.consulkv.server.engine.peer.ServerReport;
 import org.consulkv.server.engine.settings.AclSettings;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.server.engine.settings.ServerLimits;
-import org.consulkv.server.mesh.configentry.ConfigOperations;
-import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.history.HistoryRetention;
 import org.consulkv.state.store.Store;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -195,7 +191,6 @@ public final class ServerNode implements AutoCloseable {
               .add(1);
           if (leads) {
             cluster.announceLeader();
-            createBootstrapEntries(config, server);
           }
         });
     RequestGate gate = new RequestGate("this server has not caught up with its cluster yet");
@@ -271,31 +266,6 @@ public final class ServerNode implements AutoCloseable {
               dependencies.timers(),
               dependencies.randomSource());
         });
-  }
-
-  private static void createBootstrapEntries(AgentConfig config, Server server) {
-    if (config.node().isInPrimaryDatacenter()) {
-      config.configEntries().forEach(entry -> create(server, entry));
-    } else if (!config.configEntries().isEmpty()) {
-      LOG.warn("config_entries.bootstrap is ignored outside the primary datacenter");
-    }
-  }
-
-  /// Creates an entry of `config_entries.bootstrap`, unless it exists.
-  private static void create(Server server, ConfigEntry entry) {
-    var _ =
-        server
-            .gateway()
-            .execute(Envelope.ofSystem(), new ConfigOperations.Bootstrap(entry))
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                LOG.atWarn()
-                    .addKeyValue("kind", entry.kind())
-                    .addKeyValue("name", entry.name())
-                    .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-                    .log("failed to create an entry of config_entries.bootstrap");
-              }
-            });
   }
 
   private static Server server(

@@ -3,10 +3,15 @@ package org.consulkv.cli.connect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.configentry.ConfigDelete;
+import org.consulkv.cli.configentry.ConfigList;
+import org.consulkv.cli.configentry.ConfigRead;
+import org.consulkv.cli.configentry.ConfigWrite;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
@@ -17,8 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectCommands {
   private ConnectCommands() {}
 
-  public static @Nullable Command find(String name) {
+  /// @throws IllegalArgumentException if the name is not that of a command of this package
+  public static Command create(String name, AgentRuntime agent) {
     return switch (name) {
+      case "config delete" -> new ConfigDelete(agent.hclReader());
+      case "config list" -> new ConfigList();
+      case "config read" -> new ConfigRead();
+      case "config write" -> new ConfigWrite(agent.hclReader());
       case "connect ca get-config" -> new CaGetConfig();
       case "connect ca set-config" -> new CaSetConfig();
       case "intention check" -> new IntentionCheck();
@@ -27,7 +37,7 @@ public final class ConnectCommands {
       case "intention get" -> new IntentionGet();
       case "intention list" -> new IntentionList();
       case "intention match" -> new IntentionMatch();
-      default -> null;
+      default -> throw new IllegalArgumentException(name);
     };
   }
 

@@ -15,7 +15,6 @@ import org.consulkv.config.definition.CheckJson;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.http.agent.AgentJson;
 import org.consulkv.http.agent.ServiceJson;
-import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.keyring.KeyringRoutes;
 import org.consulkv.http.operator.LoadRoutes;
@@ -43,9 +42,6 @@ import org.consulkv.server.keyvalue.kv.KeyHealthJson;
 import org.consulkv.server.keyvalue.kv.KvMappings;
 import org.consulkv.server.keyvalue.kv.PrefixUsage;
 import org.consulkv.server.keyvalue.session.SessionJson;
-import org.consulkv.server.mesh.ca.CaJson;
-import org.consulkv.server.mesh.intention.ConnectionDecision;
-import org.consulkv.server.mesh.intention.IntentionJson;
 import org.consulkv.server.security.acl.AclJson;
 import org.consulkv.server.security.replication.ReplicationStatus;
 import org.jspecify.annotations.Nullable;
@@ -157,12 +153,7 @@ final class ApiObjects {
       case GOSSIP_KEY -> mapped(KeyringRoutes.KEY);
 
       // Service mesh and events
-      case INTENTION -> mapped(IntentionJson.INTENTION);
-      case CONNECTION_DECISION -> mapped(ConnectionDecision.JSON);
-      case ROOTS -> mapped(CaJson.ROOTS);
-      case ROOT -> mapped(CaJson.ROOT);
-      case LEAF -> mapped(LeafRoutes.LEAF);
-      case CA_CONFIGURATION -> mapped(CaJson.CONFIGURATION);
+      case INTENTION, CONNECTION_DECISION, ROOTS, ROOT, LEAF, CA_CONFIGURATION -> null;
       case USER_EVENT -> mapped(EventRoutes.EVENT);
 
       // Objects without a mapping

@@ -3,9 +3,6 @@ package org.consulkv.http.ui;
 import static org.consulkv.http.catalog.CatalogParameters.required;
 
 import java.util.List;
-import org.consulkv.base.text.Quoting;
-import org.consulkv.http.connect.AuthorizeRoutes;
-import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.read.ResponseFormat;
@@ -20,13 +17,9 @@ import org.consulkv.server.discovery.overview.NodeSummary;
 import org.consulkv.server.discovery.overview.OverviewReads;
 import org.consulkv.server.discovery.overview.ServiceSummary;
 import org.consulkv.server.discovery.overview.StatusCounts;
-import org.consulkv.server.discovery.overview.Topology;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
-import org.consulkv.server.engine.permission.Access;
-import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.format.filter.Filter;
-import org.consulkv.state.catalog.Service;
 
 /// The endpoints of `/v1/internal/ui` that Consul has. [BrowsingRoutes] has the others.
 public final class UiRoutes {
@@ -38,8 +31,6 @@ public final class UiRoutes {
       ResponseFormat.list(ServiceSummary.JSON::write);
   private static final ResponseFormat<StatusCounts> COUNTS =
       ResponseFormat.json(StatusCounts.JSON::write);
-  private static final ResponseFormat<Topology> TOPOLOGY =
-      ResponseFormat.json(Topology.JSON::write);
 
   private final ReadHandler reading;
   private final String datacenter;
@@ -75,23 +66,13 @@ public final class UiRoutes {
                     "uiReadOverview", "Count nodes, services and checks by status", ApiType.OBJECT)
                 .documentsPermission("operator:read"))
         .forEach(route -> route.with(Route.Trait.ERRORS_CARRY_META));
-    // A denial takes precedence over the errors about `?kind`.
-    routes
-        .at("/v1/internal/ui/service-topology/{service}")
-        .onBlockingGet(Guard.on(Resource.SERVICE, Access.READ), this::topology)
-        .describe("uiReadTopology", "List upstreams and downstreams", ApiType.OBJECT)
-        .takes(Parameter.KIND);
+
     routes
         .at("/v1/internal/ui/gateway-services-nodes/{gateway}")
         .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayServices)
         .describe("uiListGatewayServices", "Summarize a gateway's services", ApiType.OBJECT.list())
         .documentsPermission("service:read");
-    routes
-        .at("/v1/internal/ui/gateway-intentions/{gateway}")
-        .onBlockingGet(Guard.LEFT_TO_OPERATION, this::gatewayIntentions)
-        .describe(
-            "uiListGatewayIntentions", "List a gateway's intentions", ApiType.INTENTION.list())
-        .documentsPermission("service:read");
+
     routes
         .at("/v1/internal/ui/metrics-proxy/")
         .on(
@@ -102,28 +83,9 @@ public final class UiRoutes {
                     new ApiException(ErrorKind.NOT_FOUND, "Metrics proxy is not enabled")));
   }
 
-  private void topology(ApiRequest request) {
-    String service = required(request, "service name");
-    if (!request.query().has(Parameter.KIND)) {
-      throw ApiRequest.badRequest("Missing service kind");
-    }
-    String kind = request.query().first(Parameter.KIND);
-    if (!kind.isEmpty() && !kind.equals(Service.INGRESS_GATEWAY)) {
-      throw ApiRequest.badRequest(
-          "Unsupported service kind " + Quoting.go(kind) + ": must be empty or ingress-gateway");
-    }
-    var read = new Topology.Of(service, datacenter, AuthorizeRoutes.allowsByDefault(request));
-    reading.answer(request, read, TOPOLOGY);
-  }
-
   private void gatewayServices(ApiRequest request) {
     var read = new OverviewReads.GatewayServices(required(request, "gateway name"), datacenter);
     reading.answer(request, read, SERVICES);
-  }
-
-  private void gatewayIntentions(ApiRequest request) {
-    var read = new OverviewReads.GatewayIntentions(required(request, "gateway name"));
-    reading.answer(request, read, IntentionRoutes.LIST);
   }
 
   private void nodes(ApiRequest request) {

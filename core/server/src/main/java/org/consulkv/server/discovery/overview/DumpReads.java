@@ -24,7 +24,6 @@ import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.server.format.json.JsonMapping;
-import org.consulkv.server.mesh.intention.IntentionQueries;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -163,45 +162,6 @@ public final class DumpReads {
       return ReadableResults.whileReading();
     }
   }
-
-  /// The names of the ordinary services that intentions let a service call, at least with some
-  /// requests.
-  ///
-  /// @param defaultAllow whether a connection without an intention is allowed
-  public record Callable(String source, boolean defaultAllow) implements Read<List<String>> {
-    @Override
-    public Permission permission(Context context) {
-      return Permission.of(Resource.SERVICE, Access.READ, source);
-    }
-
-    @Override
-    public Indexed<List<String>> evaluate(ReadContext context) {
-      Snapshot state = context.snapshot();
-      Set<String> names = new TreeSet<>(FoldedName.ORDER);
-      state.everything(CatalogTables.SERVICE_ID, context.watches()).toList().stream()
-          .filter(service -> service.kind().isEmpty())
-          .forEach(service -> names.add(service.name()));
-      List.of(source, "consul").forEach(names::remove);
-      List<String> callable = names.stream().filter(name -> allows(context, name)).toList();
-      return state.indexed(
-          Math.max(state.lastIndex(CatalogTables.SERVICES), state.lastIndex(ConfigTable.TABLE)),
-          callable);
-    }
-
-    private boolean allows(ReadContext context, String destination) {
-      return IntentionQueries.deciding(context.snapshot(), context.watches(), source, destination)
-          .map(it -> it.allowsConnection() || it.fields().has("Permissions"))
-          .orElse(defaultAllow);
-    }
-
-    @Override
-    public ResultFilter<List<String>> filter() {
-      return READABLE_NAMES;
-    }
-  }
-
-  private static final ResultFilter<List<String>> READABLE_NAMES =
-      ResultFilter.byName(Resource.SERVICE, name -> name);
 
   private static Stream<Service> instances(Snapshot state) {
     return state.everything(CatalogTables.SERVICE_ID, WatchSet.NONE).toList().stream();

@@ -13,9 +13,6 @@ import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.format.filter.Filter;
-import org.consulkv.server.mesh.intention.Intention;
-import org.consulkv.server.mesh.intention.IntentionQueries;
-import org.consulkv.server.mesh.intention.IntentionReads;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries;
@@ -30,7 +27,7 @@ import org.consulkv.state.configentry.GatewayQueries;
 import org.consulkv.state.configentry.GatewayService;
 import org.consulkv.state.radix.WatchSet;
 
-/// The operations that summarize the catalog. [Topology.Of] is another one.
+/// The operations that summarize the catalog.
 public final class OverviewReads {
   private OverviewReads() {}
 
@@ -157,30 +154,6 @@ public final class OverviewReads {
     @Override
     public ResultFilter<List<ServiceSummary>> filter() {
       return ServiceSummary.READABLE;
-    }
-  }
-
-  /// The intentions for calls to the services behind a gateway.
-  public record GatewayIntentions(String gateway) implements Read<List<Intention>> {
-    @Override
-    public Permission permission(Context context) {
-      return Permission.of(Resource.SERVICE, Access.READ, gateway);
-    }
-
-    @Override
-    public Indexed<List<Intention>> evaluate(ReadContext context) {
-      return servicesOf(context.snapshot(), context.watches(), gateway)
-          .map(names ->
-              names.stream()
-                  .flatMap(name ->
-                      IntentionQueries.to(context.snapshot(), context.watches(), name).stream())
-                  .distinct()
-                  .toList());
-    }
-
-    @Override
-    public ResultFilter<List<Intention>> filter() {
-      return IntentionReads.READABLE;
     }
   }
 

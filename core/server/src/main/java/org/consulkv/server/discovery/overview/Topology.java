@@ -22,6 +22,7 @@ import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.mesh.intention.Intention;
 import org.consulkv.server.mesh.intention.IntentionQueries;
+import org.consulkv.server.mesh.intention.IntentionReads;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogQueries.Health;
@@ -201,6 +202,30 @@ public record Topology(
             .addAll(OverviewReads.servicesOf(snapshot, watches, gateway.name()).value());
       }
       return calls;
+    }
+  }
+
+  /// The intentions for calls to the services behind a gateway.
+  public record GatewayIntentions(String gateway) implements Read<List<Intention>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Resource.SERVICE, Access.READ, gateway);
+    }
+
+    @Override
+    public Indexed<List<Intention>> evaluate(ReadContext context) {
+      return OverviewReads.servicesOf(context.snapshot(), context.watches(), gateway)
+          .map(names ->
+              names.stream()
+                  .flatMap(name ->
+                      IntentionQueries.to(context.snapshot(), context.watches(), name).stream())
+                  .distinct()
+                  .toList());
+    }
+
+    @Override
+    public ResultFilter<List<Intention>> filter() {
+      return IntentionReads.READABLE;
     }
   }
 }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threading: one round at a time; the results are volatile.
 public final class ConfigReplicator implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigReplicator.class);
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server");
 
   /// Limits the load while the primary datacenter changes continuously.
   private static final Duration PAUSE = Duration.ofMillis(100);

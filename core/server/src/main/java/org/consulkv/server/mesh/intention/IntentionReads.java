@@ -4,6 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Context;
@@ -17,6 +20,7 @@ import org.consulkv.server.engine.view.ResultSubject.CachedRead;
 import org.consulkv.server.format.filter.Filter;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
+import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.configentry.ConfigTable;
 import org.consulkv.state.radix.WatchSet;
 
@@ -171,4 +175,43 @@ public final class IntentionReads {
           .orElse(byDefault);
     }
   }
+
+  /// The names of the ordinary services that intentions let a service call, at least with some
+  /// requests.
+  ///
+  /// @param defaultAllow whether a connection without an intention is allowed
+  public record Callable(String source, boolean defaultAllow) implements Read<List<String>> {
+    @Override
+    public Permission permission(Context context) {
+      return Permission.of(Resource.SERVICE, Access.READ, source);
+    }
+
+    @Override
+    public Indexed<List<String>> evaluate(ReadContext context) {
+      Snapshot state = context.snapshot();
+      Set<String> names = new TreeSet<>(FoldedName.ORDER);
+      state.everything(CatalogTables.SERVICE_ID, context.watches()).toList().stream()
+          .filter(service -> service.kind().isEmpty())
+          .forEach(service -> names.add(service.name()));
+      List.of(source, "consul").forEach(names::remove);
+      List<String> callable = names.stream().filter(name -> allows(context, name)).toList();
+      return state.indexed(
+          Math.max(state.lastIndex(CatalogTables.SERVICES), state.lastIndex(ConfigTable.TABLE)),
+          callable);
+    }
+
+    private boolean allows(ReadContext context, String destination) {
+      return IntentionQueries.deciding(context.snapshot(), context.watches(), source, destination)
+          .map(it -> it.allowsConnection() || it.fields().has("Permissions"))
+          .orElse(defaultAllow);
+    }
+
+    @Override
+    public ResultFilter<List<String>> filter() {
+      return READABLE_NAMES;
+    }
+  }
+
+  private static final ResultFilter<List<String>> READABLE_NAMES =
+      ResultFilter.byName(Resource.SERVICE, name -> name);
 }

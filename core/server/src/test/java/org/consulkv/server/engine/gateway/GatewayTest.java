@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,10 +35,7 @@ import org.consulkv.server.engine.permission.ResultFilter;
 import org.consulkv.server.engine.permission.Rule;
 import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.server.keyvalue.session.SessionOperations;
-import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.Indexed;
-import org.consulkv.state.configentry.ConfigEntry;
-import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
 import org.consulkv.state.session.Session;
@@ -215,19 +211,6 @@ class GatewayTest {
         admitted,
         Admission.of(Placement.AGENT, _ -> answer.complete(true), answer::completeExceptionally));
     return answer;
-  }
-
-  @Test
-  void deniesAConfigurationEntryWithoutWaitingForALeader() {
-    node.log.lead(false);
-    var put =
-        new ConfigOperations.Put(
-            ConfigEntry.of(ConfigEntry.SERVICE_DEFAULTS, "web", ConfigValue.Fields.NONE),
-            OptionalLong.empty());
-
-    assertThat(run(caller("a/", Access.WRITE), put).exceptionNow())
-        .isInstanceOf(PermissionDeniedException.class);
-    assertThat(audited).containsExactly("service-defaults:web", "denied");
   }
 
   private record FindThread() implements Action<Thread> {

@@ -244,7 +244,7 @@ final class MeshMethods {
         "Intentions",
         INTENTIONS,
         call ->
-            new OverviewReads.GatewayIntentions(
+            new Topology.GatewayIntentions(
                 Call.required(call.field("Match").at("/Entries/0/Name"), "Name")));
     methods.read(
         "Internal.ServiceTopology",
@@ -260,7 +260,8 @@ final class MeshMethods {
         "Internal.IntentionUpstreams",
         "Services",
         NAMES,
-        call -> new DumpReads.Callable(call.required("ServiceName"), byDefault(call).allowed()));
+        call ->
+            new IntentionReads.Callable(call.required("ServiceName"), byDefault(call).allowed()));
   }
 
   /// There is no federation through mesh gateways, so a datacenter knows only its own state.
