@@ -5,7 +5,7 @@ import java.util.Map;
 import org.consulkv.cli.CommandExtension;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
-import org.consulkv.cli.connect.ConnectCommands;
+import org.consulkv.mesh.cli.ConnectCommands;
 
 /// Adds `consul config`, `consul connect ca` and `consul intention` to the command line.
 public final class MeshCommands implements CommandExtension {

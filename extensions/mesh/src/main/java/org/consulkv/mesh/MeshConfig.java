@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.source.ConfigException;
+import org.consulkv.mesh.ca.CaSettings;
+import org.consulkv.mesh.configentry.ConfigEntries;
 import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.mesh.ca.CaSettings;
-import org.consulkv.server.mesh.configentry.ConfigEntries;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 

@@ -96,6 +96,7 @@ class ArchitectureTest {
         "org.consulkv.benchmarks.fleet..",
         "org.consulkv.rpc..",
         "org.consulkv.interop.rpc..",
+        "org.consulkv.mesh.routes..",
         "org.consulkv.dns..",
         "org.consulkv.gossip.net..");
   }

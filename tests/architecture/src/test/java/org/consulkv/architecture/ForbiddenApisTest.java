@@ -55,6 +55,8 @@ class ForbiddenApisTest {
   @Test
   void theServerUsesClockAndRandomnessThroughPorts() throws Exception {
     assertThat(violations(List.of(Repository.module("server")), CLOCK_AND_RANDOMNESS)).isEmpty();
+    assertThat(violations(List.of(Repository.module("extensions/mesh")), CLOCK_AND_RANDOMNESS))
+        .isEmpty();
     assertThat(violations(List.of(Repository.module("extensions/login")), CLOCK_AND_RANDOMNESS))
         .isEmpty();
     assertThat(violations(List.of(Repository.module("consul-interop")), CLOCK_AND_RANDOMNESS))

@@ -27,9 +27,13 @@ import org.junit.jupiter.api.Test;
 class OperationsTest {
   private static final String ROOT = "org.consulkv.";
 
+  /// The packages with the operations of the service mesh.
+  private static final String MESH = "mesh\\.(ca|chain|configentry|intention)";
+
   /// The modules that implement the state and its operations, and the benchmarks that measure them.
   private static final Pattern INSIDE =
-      Pattern.compile("(state|server|login\\.server|interop\\.snapshot|benchmarks)\\..*");
+      Pattern.compile(
+          "(state|server|login\\.server|interop\\.snapshot|" + MESH + "|benchmarks)\\..*");
 
   private static final Pattern RULES =
       Pattern.compile("server\\.engine\\.permission\\.(Authorizer|ResolvedToken)");
@@ -54,7 +58,7 @@ class OperationsTest {
               "refuses the calls of agents until the server has caught up"),
           entry("runtime.server.ServerNode", "assembles a server from its store and its log"),
           entry(
-              "runtime.connect.ServiceIdentities",
+              "mesh.identity.ServiceIdentities",
               "assembles the certificate authority, and reports its expiry"),
           entry(
               "routing.acl.AclReplication",
@@ -89,7 +93,7 @@ class OperationsTest {
           "controls its servers for the program that embeds them",
           "routing.router.OperationHandler",
           "runs the operations of a server's own agent",
-          "runtime.server.ServerNode",
+          "mesh.MeshExtension",
           "creates the configuration entries of its own configuration",
           "routing.acl.Authenticator",
           "authenticates the agent's recovery token",
@@ -105,7 +109,7 @@ class OperationsTest {
           "answers the agent's own endpoints",
           "http.route",
           "enforces the guards of routes, and limits the size of requests",
-          "http.connect",
+          "mesh.routes",
           "denies the authorization of a connection before it checks the body",
           "http.event",
           "lists the events that this agent has received",
@@ -200,7 +204,7 @@ class OperationsTest {
         .contains(
             "server.keyvalue.session.Sessions",
             "login.server.AuthMethods",
-            "server.mesh.ca.ServiceAuthority");
+            "mesh.ca.ServiceAuthority");
     assertOnly(
         MAY_USE_STATE,
         type ->
@@ -233,7 +237,9 @@ class OperationsTest {
   void capabilitiesDoNotKnowTheServer() {
     Pattern capability =
         Pattern.compile(
-            "(?!http\\.forward)((server|http|login)\\.[a-z]+|interop\\.(snapshot|routes))\\..*");
+            "(?!http\\.forward)((server|http|login)\\.[a-z]+|interop\\.(snapshot|routes)|mesh\\.routes|"
+                + MESH
+                + ")\\..*");
     Pattern server = Pattern.compile("server\\.Server");
 
     assertThat(
@@ -335,7 +341,7 @@ class OperationsTest {
     JavaClass engine = ArchitectureTest.CLASSES.get(ROOT + "server.engine.operation.Engine");
     return Stream.concat(
             classArguments("provide").stream(), fields(engine).map(JavaField::getRawType))
-        .filter(type -> name(type).matches("(login\\.)?server\\..*"))
+        .filter(type -> name(type).matches("((login\\.)?server|" + MESH + ")\\..*"))
         .filter(type -> !type.isRecord() && !type.isEnum() && !type.isInterface())
         .collect(Collectors.toSet());
   }

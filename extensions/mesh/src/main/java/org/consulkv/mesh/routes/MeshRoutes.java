@@ -1,18 +1,12 @@
 package org.consulkv.mesh.routes;
 
-import org.consulkv.http.configentry.ConfigRoutes;
-import org.consulkv.http.connect.AuthorizeRoutes;
-import org.consulkv.http.connect.CaRoutes;
-import org.consulkv.http.connect.DiscoveryChainRoutes;
-import org.consulkv.http.connect.IntentionRoutes;
-import org.consulkv.http.connect.LeafRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
-import org.consulkv.runtime.connect.LeafCache;
-import org.consulkv.server.mesh.ca.CaJson;
-import org.consulkv.server.mesh.intention.ConnectionDecision;
-import org.consulkv.server.mesh.intention.IntentionJson;
+import org.consulkv.mesh.ca.CaJson;
+import org.consulkv.mesh.identity.LeafCache;
+import org.consulkv.mesh.intention.ConnectionDecision;
+import org.consulkv.mesh.intention.IntentionJson;
 
 /// Lists the routes of this package, and the objects that they add to the OpenAPI document.
 public final class MeshRoutes {

@@ -3,8 +3,6 @@ package org.consulkv.mesh.routes;
 import static org.consulkv.http.catalog.CatalogParameters.required;
 
 import org.consulkv.base.text.Quoting;
-import org.consulkv.http.connect.AuthorizeRoutes;
-import org.consulkv.http.connect.IntentionRoutes;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
@@ -12,7 +10,7 @@ import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
-import org.consulkv.server.discovery.overview.Topology;
+import org.consulkv.mesh.intention.Topology;
 import org.consulkv.server.engine.permission.Access;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.state.catalog.Service;

@@ -16,7 +16,6 @@ import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.server.engine.permission.ResolvedToken;
 import org.consulkv.server.engine.permission.Resource;
 import org.consulkv.server.engine.permission.Rule;
-import org.consulkv.server.mesh.configentry.ConfigOperations;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.configentry.ConfigValue;
 import org.junit.jupiter.api.Test;

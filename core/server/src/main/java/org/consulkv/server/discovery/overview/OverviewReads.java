@@ -158,7 +158,8 @@ public final class OverviewReads {
   }
 
   /// The names of the services behind a gateway.
-  static Indexed<List<String>> servicesOf(Snapshot snapshot, WatchSet watches, String gateway) {
+  public static Indexed<List<String>> servicesOf(
+      Snapshot snapshot, WatchSet watches, String gateway) {
     var found = GatewayQueries.services(snapshot, watches, gateway);
     return new Indexed<>(
         Math.max(found.index(), snapshot.lastIndex(ConfigTable.TABLE)),
@@ -174,7 +175,7 @@ public final class OverviewReads {
 
   /// The index of the whole catalog, which is also watched as a whole: one watch for each table
   /// instead of one for each node.
-  static long index(ReadContext context) {
+  public static long index(ReadContext context) {
     Snapshot snapshot = context.snapshot();
     WatchSet watches = context.watches();
     var _ = snapshot.everything(CatalogTables.NODE_NAME, watches);

@@ -63,7 +63,7 @@ public record ServiceSummary(
     return readable.equals(all) ? all : readable;
   }
 
-  static ServiceSummary of(Snapshot snapshot, String name, String datacenter) {
+  public static ServiceSummary of(Snapshot snapshot, String name, String datacenter) {
     return new ServiceSummary(
         name,
         datacenter,
@@ -77,7 +77,7 @@ public record ServiceSummary(
         .toList();
   }
 
-  ServiceSummary readableBy(Authorizer caller) {
+  public ServiceSummary readableBy(Authorizer caller) {
     return new ServiceSummary(
         name,
         datacenter,
@@ -85,7 +85,7 @@ public record ServiceSummary(
         ResultFilter.readable(caller, proxies, CatalogPermissions::mayRead));
   }
 
-  boolean hasTransparentProxy() {
+  public boolean hasTransparentProxy() {
     return proxies.stream()
         .anyMatch(it -> it.service().mesh().proxy().mode().equals("transparent"));
   }

@@ -4,18 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.mesh.ca.CaConfiguration;
+import org.consulkv.mesh.ca.CaJson;
+import org.consulkv.mesh.ca.CaOperations;
+import org.consulkv.mesh.ca.IssuedLeaf;
+import org.consulkv.mesh.ca.LeafRequest;
+import org.consulkv.mesh.identity.ServiceIdentities;
 import org.consulkv.pki.SigningRequest;
 import org.consulkv.routing.tls.ServerNames;
 import org.consulkv.runtime.Agent;
-import org.consulkv.runtime.connect.ServiceIdentities;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.json.JsonType.Writer;
-import org.consulkv.server.mesh.ca.CaConfiguration;
-import org.consulkv.server.mesh.ca.CaJson;
-import org.consulkv.server.mesh.ca.CaOperations;
-import org.consulkv.server.mesh.ca.IssuedLeaf;
-import org.consulkv.server.mesh.ca.LeafRequest;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The certificate authority, and the methods that sign certificates for Consul's agents and their

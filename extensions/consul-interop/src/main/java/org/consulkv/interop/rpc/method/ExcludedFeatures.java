@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consulkv.mesh.configentry.EmptyRead;
 import org.consulkv.server.format.json.JsonType.Writer;
-import org.consulkv.server.mesh.configentry.EmptyRead;
 
 /// Empty answers for the features that consul-kv excludes and every proxy watches: cluster peering,
 /// external destinations and virtual addresses. A refusal would make the agent change its server

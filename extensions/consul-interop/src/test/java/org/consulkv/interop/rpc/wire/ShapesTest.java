@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.consulkv.mesh.ca.CaJson;
+import org.consulkv.mesh.intention.IntentionJson;
 import org.consulkv.server.cluster.autopilot.AutopilotJson;
 import org.consulkv.server.discovery.catalog.CatalogJson;
 import org.consulkv.server.discovery.catalog.InstanceJson;
@@ -18,8 +20,6 @@ import org.consulkv.server.format.json.JsonType;
 import org.consulkv.server.format.translation.DroppedFields;
 import org.consulkv.server.format.translation.DroppedFields.Verdict;
 import org.consulkv.server.keyvalue.session.SessionJson;
-import org.consulkv.server.mesh.ca.CaJson;
-import org.consulkv.server.mesh.intention.IntentionJson;
 import org.consulkv.server.security.acl.AclJson;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,0 @@
-/// `consul config`: configuration entries.
-@NullMarked
-package org.consulkv.cli.configentry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package org.consulkv.server.mesh.ca;
-
-import org.consulkv.state.configentry.ConfigValue.Fields;
-
-/// The settings of the certificate authority, as clients read and write them.
-///
-/// @param force as in [ServiceAuthority#configure]; not stored
-public record CaConfiguration(
-    String provider, Fields config, boolean force, long createIndex, long modifyIndex) {}

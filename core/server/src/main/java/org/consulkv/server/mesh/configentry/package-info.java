@@ -1,5 +1,0 @@
-/// Configuration entries: the fields and rules of each kind, their operations and replication.
-@NullMarked
-package org.consulkv.server.mesh.configentry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Intentions: which service may call which. They are stored as configuration entries.
-@NullMarked
-package org.consulkv.server.mesh.intention;
-
-import org.jspecify.annotations.NullMarked;

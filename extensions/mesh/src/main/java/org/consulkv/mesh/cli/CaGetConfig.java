@@ -1,0 +1,43 @@
+package org.consulkv.mesh.cli;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonWriter;
+
+/// `consul connect ca get-config`.
+final class CaGetConfig extends ClientCommand {
+
+  CaGetConfig() {
+    super(RequestScope.DATACENTER);
+    acceptJsonFormat();
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul connect ca get-config [options]",
+        "Prints the settings of the certificate authority as JSON",
+        """
+        The private key is never included.
+        """,
+        "consul connect ca get-config > ca.json");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error querying CA configuration";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    refuseArguments(arguments);
+    terminal.print(
+        JsonWriter.indented(client.get("/v1/connect/ca/configuration").sendOk().json(), "\t"));
+    return ExitCode.OK;
+  }
+}

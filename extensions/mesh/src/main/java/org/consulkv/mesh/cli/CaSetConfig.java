@@ -1,0 +1,56 @@
+package org.consulkv.mesh.cli;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
+
+/// `consul connect ca set-config`.
+final class CaSetConfig extends ClientCommand {
+  private final Flag file =
+      flags.string("config-file", "FILE", "Settings in JSON, as get-config prints them; required");
+  private final Flag force =
+      flags.toggle(
+          "force-without-cross-signing", "Permits a rotation in which the old root signs nothing");
+
+  CaSetConfig() {
+    super(RequestScope.DATACENTER);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul connect ca set-config -config-file=FILE [options]",
+        "Changes the settings of the certificate authority",
+        """
+        A new key or root certificate starts a rotation. The old root then cross-signs
+        the new one, so that services which know only the old root accept new
+        certificates.
+        """,
+        "consul connect ca set-config -config-file=ca.json");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error setting CA configuration";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    refuseArguments(arguments);
+    if (file.text().isEmpty()) {
+      return terminal.fail("The -config-file flag is required");
+    }
+    JsonObject config = ConnectCommands.readObject(file.text());
+    ConnectCommands.send(
+        client.put("/v1/connect/ca/configuration"),
+        force.isOn() ? config.put("ForceWithoutCrossSigning", true) : config);
+    terminal.print("Configuration updated!");
+    return ExitCode.OK;
+  }
+}

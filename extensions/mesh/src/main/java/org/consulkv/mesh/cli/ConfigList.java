@@ -1,0 +1,60 @@
+package org.consulkv.mesh.cli;
+
+import java.util.List;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.OutputFormat;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
+
+/// `consul config list`.
+public final class ConfigList extends ClientCommand {
+  private final Flag kind =
+      flags.string("kind", "KIND", "Kind to list, such as service-defaults; required");
+  private final Flag filter =
+      flags.string("filter", "EXPRESSION", "Lists only the entries that match");
+  private final OutputFormat format = outputFormat();
+
+  public ConfigList() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul config list -kind=KIND [options]",
+        "Lists the names of the entries of one kind",
+        "",
+        "consul config list -kind=service-defaults");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error listing config entries";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (kind.text().isEmpty()) {
+      return terminal.fail(EntryFlags.NO_KIND);
+    }
+    Request request = client.get("/v1/config/" + PercentEncoding.key(kind.text()));
+    if (!filter.text().isEmpty()) {
+      request.param("filter", filter.text());
+    }
+    Object entries = request.sendOk().json();
+    if (format.printed(JsonObject.objectsOf(entries), terminal)) {
+      return ExitCode.OK;
+    }
+    for (JsonObject entry : JsonObject.objectsOf(entries)) {
+      terminal.print(entry.text(entry.has("Name") ? "Name" : "Kind"));
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,139 @@
+package org.consulkv.mesh.configentry;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
+import org.consulkv.ports.loop.PeriodicTask;
+import org.consulkv.server.engine.log.LocalReplica;
+import org.consulkv.server.engine.operation.RemoteReader;
+import org.consulkv.state.Indexed;
+import org.consulkv.state.configentry.ConfigCommand.Replicate;
+import org.consulkv.state.configentry.ConfigQueries;
+import org.consulkv.state.radix.WatchSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies configuration entries, and thus intentions, from the primary datacenter while this server
+/// leads a secondary one. Each round sends the digest of the replica and applies the difference.
+///
+/// The difference is one command that skips the rules between entries, because there may be no
+/// order in which each single write is valid.
+///
+/// Threading: one round at a time; the results are volatile.
+public final class ConfigReplicator implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.server");
+
+  /// Limits the load while the primary datacenter changes continuously.
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private static final Duration LEADER_POLL = Duration.ofSeconds(1);
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(8));
+
+  private final LocalReplica local;
+  private final RemoteReader primary;
+  private final Supplier<String> token;
+  private final PeriodicTask task;
+  private final Executor worker;
+  private volatile boolean upToDate;
+  private volatile boolean healthy;
+  private volatile long index;
+
+  /// @param token returns the secret of the replication token; empty if there is none
+  /// @param worker hashes the entries
+  public ConfigReplicator(
+      LocalReplica local,
+      RemoteReader primary,
+      Supplier<String> token,
+      Timers timers,
+      Executor worker) {
+    this.local = local;
+    this.primary = primary;
+    this.token = token;
+
+    this.worker = worker;
+    task =
+        new PeriodicTask("config_replication", timers, BACKOFF, this::replicate)
+            .onFailure((cause, _) -> failed(cause));
+  }
+
+  public void start() {
+    task.startAfter(PAUSE);
+  }
+
+  /// Whether this server leads and its last round succeeded.
+  public boolean isHealthy() {
+    return healthy && local.leads();
+  }
+
+  /// The index of the primary datacenter up to which this server has replicated everything.
+  public long index() {
+    return index;
+  }
+
+  private CompletableFuture<Duration> replicate(PeriodicTask.Round round) {
+    if (!local.leads()) {
+      healthy = false;
+      return CompletableFuture.completedFuture(LEADER_POLL);
+    }
+    boolean blocks = round.followsSuccess() && healthy && upToDate;
+    return CompletableFuture.supplyAsync(() -> ConfigDigest.of(local.reads().snapshot()), worker)
+        .thenCompose(digest ->
+            primary.read(new CompareEntries(digest), token.get(), RemoteReader.comparing(blocks)))
+        .thenComposeAsync(this::apply, worker)
+        .thenApply(this::succeeded);
+  }
+
+  private CompletableFuture<Indexed<Replicate>> apply(Indexed<Replicate> changes) {
+    if (changes.value().isEmpty() || !task.isStarted()) {
+      return CompletableFuture.completedFuture(changes);
+    }
+    if (index == 0) {
+      changes.value().written().forEach(each -> warnIfStored("replace", each.kind(), each.name()));
+      changes.value().deleted().forEach(each -> warnIfStored("delete", each.kind(), each.name()));
+    }
+    return local.writes().proposeAsLeader(changes.value()).thenApply(_ -> changes);
+  }
+
+  /// Until this server has caught up once, an entry may date from before its datacenter became a
+  /// secondary one. The state does not record where an entry came from.
+  private void warnIfStored(String action, String kind, String name) {
+    if (ConfigQueries.get(local.reads().snapshot(), WatchSet.NONE, kind, name)
+        .value()
+        .isPresent()) {
+      LOG.atWarn()
+          .addKeyValue("action", action)
+          .addKeyValue("kind", kind)
+          .addKeyValue("name", name)
+          .log(
+              "discarding a configuration entry that differs from the primary datacenter; write it"
+                  + " there if you need it");
+    }
+  }
+
+  private Duration succeeded(Indexed<Replicate> changes) {
+    healthy = true;
+    upToDate = changes.value().isEmpty();
+    if (upToDate) {
+      index = changes.index();
+    }
+    return PAUSE;
+  }
+
+  private void failed(Throwable cause) {
+    healthy = false;
+    if (local.leads()) {
+      LOG.atWarn()
+          .addKeyValue("error", cause.getMessage())
+          .log("replication of configuration entries and intentions failed, will retry");
+    }
+  }
+
+  @Override
+  public void close() {
+    task.close();
+  }
+}
