@@ -246,7 +246,7 @@ class SnapshotOperationsTest {
     Caller caller =
         Caller.of(
             () -> {
-              if (Thread.currentThread().getName().equals("snapshot-archive")) {
+              if (Thread.currentThread().getName().startsWith("snapshot-archive")) {
                 var _ = proceed.join();
               }
               return ResolvedToken.of(Authorizer.UNRESTRICTED);
