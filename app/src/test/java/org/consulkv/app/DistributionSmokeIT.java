@@ -50,6 +50,7 @@ class DistributionSmokeIT {
           | org\\.consulkv\\.(
               consensus\\. | interop\\.rpc\\. | runtime\\.(server | bootstrap)\\.
               | cli\\.(kv | acl)\\. | login\\.cli\\. | autojoin\\.(?!AutoJoinExtension)
+              | interop\\.(ConsulAgents | migrate\\.(?!MigrateCommands) | takeover\\.ModeController)
               | mesh\\.(cli\\. | ca\\.CaMaintenance\\b)
               | server\\.(LeaderDuties | engine\\.log\\.Command | \\S*[a-z]Maintenance\\b)
               | state\\.(Database | store\\.(Store | Tables) | acl\\.AclCodec | \\S*Apply\\b))

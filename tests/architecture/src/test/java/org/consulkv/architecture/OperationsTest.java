@@ -115,7 +115,7 @@ class OperationsTest {
           "lists the events that this agent has received",
           "routing.keyring",
           "changes the gossip keys",
-          "runtime.takeover",
+          "interop.takeover",
           "reports and retires a server that replaces those of Consul",
           "runtime.diagnostics",
           "examines a server, and the tokens of the agent",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.consulkv.base.release.ConsulRelease;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.Terminal;
@@ -54,7 +55,7 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
     Map<String, JsonObject> byNode = new HashMap<>();
     members.stream()
         .filter(member -> member.number("Status") != LEFT)
-        .forEach(member -> byNode.put(member.text("Name").toLowerCase(Locale.ROOT), member));
+        .forEach(member -> byNode.put(FoldedName.fold(member.text("Name")), member));
     int minor = old.stream().mapToInt(OldServer::minorRelease).max().orElseThrow();
     boolean hasDataplane = minor >= FIRST_WITH_DATAPLANE;
     // An agent that is hidden or down may be as new as the servers.
@@ -62,7 +63,7 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
     for (ConsulFeature.Use use : uses) {
       ConsulFeature feature = use.feature();
       String name = use.node().isEmpty() ? use.name() : use.name() + " on " + use.node();
-      JsonObject agent = byNode.get(use.node().toLowerCase(Locale.ROOT));
+      JsonObject agent = byNode.get(FoldedName.fold(use.node()));
       if (feature != ConsulFeature.PROXY && feature != ConsulFeature.TRANSPARENT_PROXY) {
         refuse(feature, name);
       } else if (agent == null ? hasDataplane : agent.isTrue("Server")) {

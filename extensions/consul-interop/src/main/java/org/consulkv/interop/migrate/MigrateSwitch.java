@@ -187,7 +187,7 @@ final class MigrateSwitch extends ClientCommand {
     builder.environment().put("CONSUL_SERVER_NAME", server.name());
     builder.environment().put("CONSUL_SERVER_ADDR", server.address());
     try {
-      Process process = builder.start();
+      Process process = ChildProcesses.start(builder);
       if (!process.waitFor(timeout.duration().toNanos(), TimeUnit.NANOSECONDS)) {
         process.destroyForcibly();
         throw new CommandError("The -stop-command timed out for " + server.name());
