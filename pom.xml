@@ -62,7 +62,6 @@
     <module>sdk/junit</module>
     <module>sdk/bom</module>
     <module>tests/faults</module>
-    <module>tests/benchmarks</module>
     <module>tests/architecture</module>
   </modules>
 
@@ -98,7 +97,15 @@
     <!-- A JUnit tag expression. Unit tests have no tag; tests/run selects the other tiers (docs/internals/testing.md). -->
     <test.tags>none()</test.tags>
     <test.jvm.options/>
-    <!-- `package` in a module whose test fixtures other modules use. -->
+    <!-- `all` runs every seed of a @SeededTest, as .ci/run does. `sample` runs a fifth of them. -->
+    <test.seeds>sample</test.seeds>
+    <!-- The output of tests goes to target/surefire-reports. A failure still prints its message and its stack. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- `true` in a module that runs test.threads classes at a time. There, a class is @Isolated if it reads the log, or measures or
+         exhausts the memory of the process. -->
+    <test.concurrent>false</test.concurrent>
+    <test.threads>2</test.threads>
+    <!-- `compile` in a module whose test fixtures other modules use. -->
     <test.jar.phase>none</test.jar.phase>
   </properties>
 
@@ -247,6 +254,8 @@
             </archive>
           </configuration>
           <executions>
+            <!-- Maven resolves a test jar even if it compiles no tests, as in `mvn compile`. So the jar exists from that phase on, and
+                 the second execution fills it. .mvn/jvm.config disables the warnings that it is empty, and attached twice. -->
             <execution>
               <id>test-jar</id>
               <phase>${test.jar.phase}</phase>
@@ -254,8 +263,19 @@
                 <goal>test-jar</goal>
               </goals>
               <configuration>
-                <!-- Maven resolves the jar even if tests are skipped. -->
                 <skip>false</skip>
+                <includes>
+                  <include>**/*.class</include>
+                </includes>
+              </configuration>
+            </execution>
+            <execution>
+              <id>fill-test-jar</id>
+              <phase>test-${test.jar.phase}</phase>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+              <configuration>
                 <includes>
                   <include>**/*.class</include>
                 </includes>
@@ -323,13 +343,16 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- If Maven itself runs on an older JDK, it starts javac twice for each module, with the -J options. Error Prone would take
-               longer to start than most modules to compile, so StaticAnalysisTest runs it once for all of them. -->
+               longer to start than most modules to compile, so `tests/run analysis` runs it once for all of them. -->
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic</arg>
             <arg>-Werror</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <!-- The module base records this cache. Java ignores it if it is missing or is for another JDK. -->
+            <arg>-J-XX:AOTCache=${maven.multiModuleProjectDirectory}/core/base/target/javac.aot</arg>
+            <arg>-J-Xlog:disable</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -345,6 +368,15 @@
           <!-- Tests end before the optimizing compiler pays off. -->
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <systemPropertyVariables>
+            <seeds>${test.seeds}</seeds>
+            <junit.jupiter.execution.parallel.enabled>${test.concurrent}</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+            <junit.jupiter.execution.parallel.config.executor-service>WORKER_THREAD_POOL</junit.jupiter.execution.parallel.config.executor-service>
+            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>${test.threads}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${test.threads}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <!-- The artifact consul-kv-NAME is the Java module org.consulkv.NAME, without "consul-" and without a hyphen. -->
@@ -354,7 +386,7 @@
         <version>3.6.1</version>
         <executions>
           <execution>
-            <phase>prepare-package</phase>
+            <phase>initialize</phase>
             <goals>
               <goal>regex-property</goal>
             </goals>
@@ -483,18 +515,13 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>compile</classpathScope>
-                  <arguments>
-                    <argument>-XX:+UseSerialGC</argument>
-                    <argument>-XX:TieredStopAtLevel=1</argument>
-                    <argument>-classpath</argument>
-                    <classpath>
-                      <dependency>com.google.protobuf:protobuf-java</dependency>
-                    </classpath>
-                    <argument>${project.basedir}/../../core/state/src/build/java/org/consulkv/generator/CodecGenerator.java</argument>
-                    <argument>${project.build.directory}/schemas.binpb</argument>
-                    <argument>${project.build.directory}/generated-sources/codecs</argument>
-                    <argument>${project.basedir}/src/main/proto</argument>
-                  </arguments>
+                  <!-- The module state, on which every module with schemas depends, compiles the generator. -->
+                  <commandlineArgs>
+                    -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+                    -classpath "${project.basedir}/../../core/state/target/generator${path.separator}%classpath"
+                    org.consulkv.generator.CodecGenerator "${project.build.directory}/schemas.binpb"
+                    "${project.build.directory}/generated-sources/codecs" "${project.basedir}/src/main/proto"
+                  </commandlineArgs>
                   <sourceRoot>${project.build.directory}/generated-sources/codecs</sourceRoot>
                 </configuration>
               </execution>
@@ -503,7 +530,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- -Dtest=SomeTest runs that test, whatever its tier, and none in the modules that it depends on. -->
+    <!-- -Dtest=SomeTest runs that test, whatever its tier, with all its seeds and its output, and none in the modules that it depends on. -->
     <profile>
       <id>named-tests</id>
       <activation>
@@ -513,8 +540,17 @@
       </activation>
       <properties>
         <test.tags>any() | none()</test.tags>
+        <test.seeds>all</test.seeds>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
+    </profile>
+    <!-- The benchmarks and the counted budgets. Their scripts and tests/run select this profile. -->
+    <profile>
+      <id>benchmarks</id>
+      <modules>
+        <module>tests/benchmarks</module>
+      </modules>
     </profile>
     <!-- The modules that download Spring, Micronaut and other projects' clients. `tests/run processes` builds them. -->
     <profile>

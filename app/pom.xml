@@ -12,8 +12,12 @@
   <properties>
     <!-- release/build chooses another directory -->
     <dist>${project.build.directory}/dist</dist>
-    <!-- true skips the start-up caches -->
-    <train.skip>false</train.skip>
+    <!-- false also makes the start-up caches, which ./consul and tests/run otherwise do -->
+    <train.skip>true</train.skip>
+    <!-- These tests mostly wait for elections and gossip. Their agents share the logging of this JVM; a test that reads a log starts a
+         process. Several forks are no alternative: Maven would load the classes, which fails on Java 17. -->
+    <test.concurrent>true</test.concurrent>
+    <test.threads>3</test.threads>
   </properties>
 
   <dependencies>
@@ -259,10 +263,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludes>
-            <exclude>**/*IT.class</exclude>
-            <exclude>**/*$*</exclude>
-          </excludes>
+          <systemPropertyVariables>
+            <consul.dist>${dist}</consul.dist>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <!-- The smoke test, which needs the distribution. -->
@@ -290,6 +293,29 @@
   </build>
 
   <profiles>
+    <!-- The unit tests run before the distribution is built. tests/run selects a tier, and builds the distribution first. -->
+    <profile>
+      <id>unit-tests</id>
+      <activation>
+        <property>
+          <name>!test.tags</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>**/*IT.class</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The software bill of materials of the distribution. The launcher's build (-Dsbom.skip) leaves it out. -->
     <profile>
       <id>sbom</id>

@@ -77,7 +77,7 @@ jobs:
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
       - name: Upload the libraries for review
         run: >
-          mvn -B deploy -Prelease "-Drelease.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -DskipTests -Dtrain.skip=true
+          mvn -B deploy -Prelease "-Drelease.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -DskipTests
           -pl sdk/bom,sdk/junit -am
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}

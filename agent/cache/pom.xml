@@ -11,6 +11,10 @@
   <name>consul-kv-cache</name>
   <description>The cache from which a client agent answers reads</description>
 
+  <properties>
+    <test.concurrent>true</test.concurrent>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -11,6 +11,10 @@
   <name>consul-kv-environment</name>
   <description>The data directory, the identity and the process of an agent</description>
 
+  <properties>
+    <test.concurrent>true</test.concurrent>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

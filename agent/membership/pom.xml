@@ -11,6 +11,10 @@
   <name>consul-kv-membership</name>
   <description>Gossip pools, the directory of servers, user events and network coordinates</description>
 
+  <properties>
+    <test.concurrent>true</test.concurrent>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

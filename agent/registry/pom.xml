@@ -12,7 +12,8 @@
   <description>Local services and checks, anti-entropy, and the health checks of keys</description>
 
   <properties>
-    <test.jar.phase>package</test.jar.phase>
+    <test.jar.phase>compile</test.jar.phase>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

@@ -12,7 +12,8 @@
   <description>Calls to other agents: choice of servers, remote operations, TLS and tokens</description>
 
   <properties>
-    <test.jar.phase>package</test.jar.phase>
+    <test.jar.phase>compile</test.jar.phase>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

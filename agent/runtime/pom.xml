@@ -11,6 +11,10 @@
   <name>consul-kv-runtime</name>
   <description>Assembly, start, reload and stop of a server or a client agent</description>
 
+  <properties>
+    <test.concurrent>true</test.concurrent>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -11,6 +11,10 @@
   <name>consul-kv-telemetry</name>
   <description>Metrics and the log of an agent</description>
 
+  <properties>
+    <test.concurrent>true</test.concurrent>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -11,7 +11,7 @@
   <description>The consul command line</description>
 
   <properties>
-    <test.jar.phase>package</test.jar.phase>
+    <test.jar.phase>compile</test.jar.phase>
   </properties>
 
   <dependencies>

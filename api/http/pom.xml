@@ -12,7 +12,8 @@
   <description>The HTTP API: listener, routes, JSON, blocking-query parameters and headers</description>
 
   <properties>
-    <test.jar.phase>package</test.jar.phase>
+    <test.jar.phase>compile</test.jar.phase>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

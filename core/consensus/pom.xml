@@ -11,6 +11,12 @@
   <name>consul-kv-consensus</name>
   <description>Replicated log on Apache Ratis</description>
 
+  <properties>
+    <!-- The tests mostly wait for the disk, for elections, and for Ratis to close. -->
+    <test.concurrent>true</test.concurrent>
+    <test.threads>6</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

@@ -11,6 +11,13 @@
   <name>consul-kv-rpc</name>
   <description>Connections and calls between agents</description>
 
+  <properties>
+    <!-- The tests mostly wait for timeouts. One that starts a process must be @Isolated: for a moment, the child holds the sockets of
+         the other tests, so a port that was closed still accepts connections. -->
+    <test.concurrent>true</test.concurrent>
+    <test.threads>3</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

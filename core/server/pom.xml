@@ -12,7 +12,8 @@
   <description>What a server adds: decisions before a write, the blocking-query engine, leader duties</description>
 
   <properties>
-    <test.jar.phase>package</test.jar.phase>
+    <test.jar.phase>compile</test.jar.phase>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

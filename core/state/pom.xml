@@ -28,4 +28,39 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Compiles the generator of codecs for all modules with schemas, with the JDK of Maven, which also runs it. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>compile-generator</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/javac</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-J-XX:+UseSerialGC</argument>
+                <argument>-J-XX:TieredStopAtLevel=1</argument>
+                <argument>-proc:none</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>com.google.protobuf:protobuf-java</dependency>
+                </classpath>
+                <argument>-d</argument>
+                <argument>${project.build.directory}/generator</argument>
+                <argument>${project.basedir}/src/build/java/org/consulkv/generator/CodecGenerator.java</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -12,7 +12,7 @@
   <description>Finds the agents to join through Kubernetes, AWS or a command</description>
 
   <properties>
-    <test.jar.phase>package</test.jar.phase>
+    <test.jar.phase>compile</test.jar.phase>
   </properties>
 
   <dependencies>

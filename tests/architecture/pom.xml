@@ -33,6 +33,7 @@
       --add-opens=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED
       --add-opens=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
     </compiler.internals>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>
@@ -97,6 +98,10 @@
           </argLine>
           <!-- The only assertions here are those of the compiler and the analysers. -->
           <enableAssertions>false</enableAssertions>
+          <!-- The tests only compute, so one runs on each core. -->
+          <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.config.strategy>dynamic</junit.jupiter.execution.parallel.config.strategy>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -110,7 +115,7 @@
   </build>
 
   <profiles>
-    <!-- Error Prone, and the libraries of the sources that it reads. All other modules with classes precede the three that are named.
+    <!-- Error Prone, and the libraries of the sources that it reads. All other modules with classes precede app and junit.
          The script `format` needs none of this, and passes -Dalone. -->
     <profile>
       <id>after-all-modules</id>
@@ -136,9 +141,8 @@
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
-          <artifactId>consul-kv-benchmarks</artifactId>
+          <artifactId>consul-kv-testkit</artifactId>
           <version>${project.version}</version>
-          <type>pom</type>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -166,7 +170,19 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The script `check` skips the tests of all modules, and this profile exempts the rules. -->
+    <profile>
+      <id>benchmarks</id>
+      <dependencies>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-benchmarks</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- The script `check` analyses few files, and ends before the optimizing compiler pays off. -->
     <profile>
       <id>changed-files</id>
       <activation>
@@ -177,6 +193,10 @@
       <properties>
         <jit.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</jit.options>
       </properties>
+    </profile>
+    <!-- That script and `tests/run analysis` skip the tests of all modules, and this profile exempts the rules. -->
+    <profile>
+      <id>analysis</id>
       <build>
         <plugins>
           <plugin>

@@ -70,6 +70,14 @@
 
   <build>
     <plugins>
+      <!-- `mvn verify` omits this module, so its unit tests run in the tier processes. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <groups>(${test.tags}) | none()</groups>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -11,8 +11,10 @@
   <description>Tests of real processes under faults</description>
 
   <properties>
-    <faults.parallel>true</faults.parallel>
     <maven.install.skip>true</maven.install.skip>
+    <!-- Most classes spend their time waiting. Those that measure response times are @Isolated. -->
+    <test.concurrent>true</test.concurrent>
+    <test.threads>3</test.threads>
   </properties>
 
   <dependencies>
@@ -67,7 +69,6 @@
         <configuration>
           <systemPropertyVariables>
             <consul.dist>${project.basedir}/../../app/target/dist</consul.dist>
-            <junit.jupiter.execution.parallel.enabled>${faults.parallel}</junit.jupiter.execution.parallel.enabled>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -92,7 +93,7 @@
         </property>
       </activation>
       <properties>
-        <faults.parallel>false</faults.parallel>
+        <test.concurrent>false</test.concurrent>
         <!-- Without the optimizing compiler, encrypting a flood would take the processors from the server. -->
         <test.jvm.options>-XX:TieredStopAtLevel=4</test.jvm.options>
       </properties>

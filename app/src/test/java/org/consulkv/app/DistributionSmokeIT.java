@@ -24,6 +24,7 @@ import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies the distribution that the build has made to another directory, and uses it as a new user
 /// would.
+///
+/// `mvn verify` runs the tests of the packaging. Those of the launcher are in the tier `processes`,
+/// whose distribution has start-up caches.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DistributionSmokeIT {
   @TempDir static Path directory;
@@ -140,6 +144,7 @@ class DistributionSmokeIT {
   }
 
   @ParameterizedTest
+  @ProcessTier
   @ValueSource(booleans = {false, true})
   void theProtocolOfConsulsAgentsIsLoadedOnlyWithItsSetting(boolean enabled) throws Exception {
     Path classes = directory.resolve("classes-" + enabled + ".log");
@@ -155,6 +160,7 @@ class DistributionSmokeIT {
 
   /// Java loads all classes of a start-up cache, so this also tests the content of the cache.
   @Test
+  @ProcessTier
   void aClientAgentLoadsNothingThatOnlyServersNeed() throws Exception {
     Path classes = directory.resolve("classes-client.log");
     int port = FreePort.next();
@@ -189,6 +195,7 @@ class DistributionSmokeIT {
   }
 
   @Test
+  @ProcessTier
   @EnabledOnOs(OS.LINUX)
   void aClientAgentHasFewEventLoopsOnALargeMachine() throws Exception {
     List<String> client =
@@ -212,6 +219,7 @@ class DistributionSmokeIT {
   }
 
   @Test
+  @ProcessTier
   @EnabledOnOs(OS.LINUX)
   void argumentsAreUtf8WithALocaleThatIsNotInstalledAndChildrenKeepThatLocale() throws Exception {
     String script =
@@ -227,6 +235,7 @@ class DistributionSmokeIT {
   }
 
   @ParameterizedTest
+  @ProcessTier
   @CsvSource(
       delimiter = '|',
       textBlock =
@@ -267,6 +276,7 @@ class DistributionSmokeIT {
   }
 
   @ParameterizedTest
+  @ProcessTier
   @CsvSource({
     "agent -server, 2g, 1024",
     "agent, 2g, 512",
@@ -282,12 +292,14 @@ class DistributionSmokeIT {
   }
 
   @Test
+  @ProcessTier
   void onlyAServerCompilesAtTheDefaultThresholds() throws Exception {
     assertThat(javaFlags("", "agent -server")).doesNotContain("-XX:Tier");
     assertThat(javaFlags("", "agent")).contains("-XX:Tier4InvocationThreshold=");
   }
 
   @Test
+  @ProcessTier
   void onlyAServerCompilesAheadFromTheRecordedProfiles() throws Exception {
     assertThat(javaFlags("", "agent")).contains("-XX:-AOTReplayTraining");
     assertThat(javaFlags("", "agent -dev")).contains("-XX:-AOTReplayTraining");
@@ -296,6 +308,7 @@ class DistributionSmokeIT {
 
   /// The memory that is counted for large values depends on the size of G1's regions.
   @Test
+  @ProcessTier
   void namingTheCollectorOfTheRoleKeepsItsSettings() throws Exception {
     assertThat(javaFlags("-XX:+UseG1GC", "agent -server"))
         .contains("-XX:MaxGCPauseMillis=20 ", "-XX:G1HeapRegionSize=4194304 ");
@@ -303,6 +316,7 @@ class DistributionSmokeIT {
   }
 
   @ParameterizedTest
+  @ProcessTier
   @CsvSource({
     "JAVA_TOOL_OPTIONS, -server, -XX:MaxGCPauseMillis=90, -XX:MaxGCPauseMillis=90",
     "JDK_JAVA_OPTIONS, -server, -XX:-ExitOnOutOfMemoryError, -XX:-ExitOnOutOfMemoryError",
@@ -322,12 +336,14 @@ class DistributionSmokeIT {
 
   /// A release is built on one processor and runs on others.
   @ParameterizedTest
+  @ProcessTier
   @CsvSource({"agent -server", "agent -dev", "kv get"})
   void usesNoMachineCodeFromTheCaches(String arguments) throws Exception {
     assertThat(javaFlags("", arguments)).contains("-XX:-AOTAdapterCaching ");
   }
 
   @Test
+  @ProcessTier
   void theLauncherNeitherReadsNorChangesLowerCaseVariables() throws Exception {
     String script =
         """

@@ -2,6 +2,7 @@ package org.consulkv.consensus;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /// A follower returns when the leader has dropped the entries that it lacks.
+@Execution(CONCURRENT)
 class CatchUpTest {
   private static final Snapshots ON_REQUEST_ONLY = new Snapshots(1, Duration.ofDays(1), 0);
 

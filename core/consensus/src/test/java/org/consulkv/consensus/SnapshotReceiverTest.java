@@ -2,6 +2,7 @@ package org.consulkv.consensus;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,9 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 
 /// Fails if a later release of Ratis writes snapshots elsewhere, or no longer pauses the state
 /// machine between the last byte of a snapshot and the purge of the log.
+@Execution(CONCURRENT)
 class SnapshotReceiverTest {
   private static final Snapshots ON_REQUEST_ONLY = new Snapshots(1, Duration.ofDays(1), 0);
 

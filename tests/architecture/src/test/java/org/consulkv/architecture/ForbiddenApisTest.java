@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
+@AnalysisTier
 class ForbiddenApisTest {
   /// Copies Latin-1 text without an intermediate array; it is listed only because it is deprecated.
   private static final List<String> ALLOWED =
@@ -108,7 +110,9 @@ class ForbiddenApisTest {
     return Stream.concat(
             Repository.modules().stream()
                 .filter(it ->
-                    it.getParent().endsWith("agent") || it.getParent().endsWith("extensions")),
+                    Stream.of("agent", "extensions")
+                        .map(Repository.ROOT::resolve)
+                        .anyMatch(it::startsWith)),
             Stream.of(names).map(Repository::module))
         .toList();
   }
@@ -132,7 +136,8 @@ class ForbiddenApisTest {
       for (Path module : modules) {
         List<File> classes =
             Repository.filesUnder(Repository.classes(module), ".class")
-                .filter(file -> withCommands || !file.getParent().endsWith("cli"))
+                .filter(
+                    file -> withCommands || !file.endsWith(Path.of("cli", file.toFile().getName())))
                 .map(Path::toFile)
                 .toList();
         checker.addClassesToCheck(classes);

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 /// Rules for texts that [LogMessageStyle] and [ForeignText] do not cover.
+@AnalysisTier
 class MessagesTest {
   @Test
   void everyLineOfConsulIsStillLogged() throws IOException {

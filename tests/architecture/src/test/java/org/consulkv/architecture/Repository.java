@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /// The source tree of this build.
 final class Repository {
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final List<Path> PROJECTS = findProjects();
 
   /// The directories of all modules with compiled classes.
   static List<Path> modules() {
@@ -55,13 +56,16 @@ final class Repository {
 
   /// The Maven projects of the build, to which the examples for users do not belong.
   static Stream<Path> projects() {
+    return PROJECTS.stream();
+  }
+
+  private static List<Path> findProjects() {
     try (Stream<Path> folders = Files.walk(ROOT, 2)) {
       return folders
           .filter(folder -> Files.exists(folder.resolve("pom.xml")))
           .filter(folder -> !folder.startsWith(ROOT.resolve("examples")))
           .sorted()
-          .toList()
-          .stream();
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 
 class SourceFilesTest {
@@ -21,6 +22,7 @@ class SourceFilesTest {
   private static final int LINES_REFUSED = 500;
 
   @Test
+  @AnalysisTier
   void everyFileIsFormatted() throws Exception {
     List<Path> sources = Repository.selected(Repository.sources());
     if (sources.isEmpty()) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.consulkv.testkit.tier.AnalysisTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// As a plugin of the compiler, Error Prone would be loaded about 50 times, for 3 s each.
 @Execution(CONCURRENT)
+@AnalysisTier
 class StaticAnalysisTest {
   /// Its libraries, which are other projects' clients, are not on this class path.
   private static final Path EXCLUDED = Repository.module("interop");
@@ -45,7 +47,10 @@ class StaticAnalysisTest {
   void findsNothingIn(Path module) throws IOException {
     Path folder = Repository.ROOT.resolve(module);
     List<Path> sourcePath =
-        Stream.of("src/test/java", "src/build/java").map(folder::resolve).toList();
+        Stream.concat(
+                Stream.of("src/test/java", "src/build/java").map(folder::resolve),
+                Pom.of(folder).testJars().stream().map(other -> other.resolve("src/test/java")))
+            .toList();
 
     assertThat(StaticAnalysis.findings(sources(folder), sourcePath)).isEmpty();
   }

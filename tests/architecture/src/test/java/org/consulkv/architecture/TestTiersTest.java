@@ -65,6 +65,18 @@ class TestTiersTest {
         .isEmpty();
   }
 
+  /// `tests/run analysis` runs only the tests of this module.
+  @Test
+  void theAnalysisTierFindsAllItsTests() {
+    assertThat(SOURCES)
+        .filteredOn(source -> source.text().contains("@AnalysisTier"))
+        .isNotEmpty()
+        .filteredOn(source -> !source.isIn("architecture"))
+        .map(Source::name)
+        .as("static analysis that no tier runs")
+        .isEmpty();
+  }
+
   /// `tests/run programs` builds only `app` and the modules below it.
   @Test
   void theProgramTierFindsAllItsTests() {
@@ -98,7 +110,7 @@ class TestTiersTest {
 
     assertThat(starting).map(Source::name).contains("MembershipTest", "ClusterFaultsTest");
     assertThat(starting)
-        .filteredOn(test -> !test.contains(TIER) && !test.name().equals("DistributionSmokeIT"))
+        .filteredOn(test -> !test.contains(TIER))
         .map(Source::name)
         .as("tests that need @ProcessTier, @ProgramTier or @FaultTier")
         .isEmpty();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 /// the seed alone is enough to repeat it.
 final class SeededRuns implements TestTemplateInvocationContextProvider {
   private static final int LARGEST = 100;
+  private static final int SMALLEST_SAMPLE = 5;
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
@@ -31,7 +32,16 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     SeededTest test = context.getRequiredTestMethod().getAnnotation(SeededTest.class);
     int runs = Integer.getInteger("runs", test.runs());
     long base = context.getRequiredTestMethod().getName().hashCode() & 0xffff_ffffL;
-    return IntStream.range(0, runs).mapToObj(run -> new Run(seed(base, run, runs)));
+    boolean sample =
+        "sample".equals(System.getProperty("seeds")) && System.getProperty("runs") == null;
+    return (sample ? sampleOf(runs) : IntStream.range(0, runs))
+        .mapToObj(run -> new Run(seed(base, run, runs)));
+  }
+
+  /// Selects a fifth of the runs, but at least five, evenly from the smallest to the largest.
+  static IntStream sampleOf(int runs) {
+    int count = Math.min(runs, Math.max(SMALLEST_SAMPLE, runs / 5));
+    return IntStream.range(0, count).map(i -> (int) (i * (runs - 1L) / Math.max(1, count - 1)));
   }
 
   private static long seed(long base, int run, int runs) {

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// A test that runs with many generated inputs; see [Gen]. The inputs grow from run to run, so the
 /// first failure usually has a small one. Seeds are fixed and part of each run's name. `-Dseed=…`
 /// repeats a single run, `-Druns=…` changes the number of runs.
+///
+/// `mvn verify` runs a sample of the seeds. `.ci/run` passes `-Dtest.seeds=all`.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,0 +1,74 @@
+package org.consulkv.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Rules for the dependencies that the poms declare.
+class ModuleDependenciesTest {
+  private static final Pattern REQUIRED = Pattern.compile("requires org\\.consulkv\\.(\\w+);");
+
+  /// The rule covers every scope, and dependencies through other modules such as `testkit`.
+  @Test
+  void coreAgentAndApiDependOnNoExtension() {
+    assertThat(Repository.projects().filter(module -> isIn(module, "core", "agent", "api")))
+        .isNotEmpty()
+        .allSatisfy(module ->
+            assertThat(extensionsBelow(module))
+                .as("extensions that %s depends on", Repository.ROOT.relativize(module))
+                .isEmpty());
+  }
+
+  @Test
+  void theDistributionContainsEveryExtension() {
+    assertThat(extensionsBelow(Repository.module("app")))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(
+            Repository.projects().filter(module -> isIn(module, "extensions")).toList());
+  }
+
+  /// The descriptor is added to the jar after compilation, so no compiler checks it.
+  @Test
+  void theEmbeddedAgentRequiresOnlyModulesThatItDependsOn() throws IOException {
+    Path embedded = Repository.module("embedded");
+    String descriptor = Files.readString(embedded.resolve("module-info.java"));
+    assertThat(REQUIRED.matcher(descriptor).results().map(name -> name.group(1)))
+        .isNotEmpty()
+        .isSubsetOf(
+            modulesBelow(embedded).stream()
+                .map(
+                    module -> Pom.of(module).artifactId().replaceAll("^consul-kv-(consul-)?|-", ""))
+                .toList());
+  }
+
+  private static List<Path> extensionsBelow(Path module) {
+    return modulesBelow(module).stream().filter(other -> isIn(other, "extensions")).toList();
+  }
+
+  private static Set<Path> modulesBelow(Path module) {
+    Set<Path> found = new TreeSet<>();
+    Queue<Path> pending = new ArrayDeque<>(List.of(module, Repository.ROOT));
+    while (!pending.isEmpty()) {
+      for (Path dependency : Pom.of(pending.remove()).dependencies()) {
+        if (found.add(dependency)) {
+          pending.add(dependency);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static boolean isIn(Path module, String... folders) {
+    return Stream.of(folders).map(Repository.ROOT::resolve).anyMatch(module::startsWith);
+  }
+}

@@ -1,0 +1,18 @@
+package org.consulkv.testkit.seed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SeededRunsTest {
+  @ParameterizedTest
+  @CsvSource({"1, 1", "4, 4", "8, 5", "100, 20", "2000, 400"})
+  void aSampleHasTheSmallestAndTheLargestRun(int runs, int count) {
+    assertThat(SeededRuns.sampleOf(runs).toArray())
+        .hasSize(count)
+        .doesNotHaveDuplicates()
+        .startsWith(0)
+        .endsWith(runs - 1);
+  }
+}
