@@ -110,12 +110,7 @@ final class TestAgent implements AutoCloseable {
 
   /// Empty without `consul_clients.enabled`.
   Optional<Takeover> takeover() {
-    return agent.extensions().stream()
-        .filter(InteropExtension.class::isInstance)
-        .map(InteropExtension.class::cast)
-        .findAny()
-        .orElseThrow()
-        .takeover();
+    return agent.extension(InteropExtension.class).takeover();
   }
 
   private LoadedConfig load() {

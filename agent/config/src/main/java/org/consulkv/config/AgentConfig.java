@@ -145,6 +145,9 @@ public record AgentConfig(
     if (!configEntries.isEmpty()) {
       keys.add("config_entries");
     }
+    if (consulClients.enabled()) {
+      keys.add("consul_clients");
+    }
     return keys;
   }
 

@@ -110,7 +110,7 @@ class RunningAgentTest {
 
     assertThatThrownBy(this::start)
         .isInstanceOf(AgentException.class)
-        .hasMessageContainingAll("consul_clients.enabled", "without the extension consul-interop");
+        .hasMessage("consul_clients needs an extension that this agent does not have");
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.consulkv.interop;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.consulkv.http.ApiExtension;
@@ -31,6 +32,11 @@ public final class InteropExtension implements ApiExtension {
   private @Nullable TakeoverSetup setup;
   private volatile @Nullable Agent agent;
   private volatile Optional<Takeover> takeover = Optional.empty();
+
+  @Override
+  public List<String> keys() {
+    return List.of("consul_clients");
+  }
 
   @Override
   public Consumer<Server> prepareServer(ServerParts parts) {

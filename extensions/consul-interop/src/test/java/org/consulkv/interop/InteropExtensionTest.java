@@ -19,6 +19,7 @@ import org.consulkv.environment.directory.AgentIdentity;
 import org.consulkv.environment.directory.MirroredFile;
 import org.consulkv.environment.process.AgentDependencies;
 import org.consulkv.membership.pool.AgentNetwork;
+import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.SystemRandomSource;
 import org.consulkv.ports.SystemTimers;
@@ -50,7 +51,7 @@ class InteropExtensionTest {
 
   @Test
   void reservesTheFirstBytesOfConsulsProtocolBeforeItsClassesAreLoaded() {
-    try (RunningAgent agent = start(new InteropExtension())) {
+    try (RunningAgent agent = start(new MeshExtension(), new InteropExtension())) {
       assertThat(agent.rpc().otherProtocol()).contains(ForeignProtocol.NOT_LOADED);
 
       agent.awaitStart();
@@ -72,7 +73,7 @@ class InteropExtensionTest {
           }
         };
 
-    try (RunningAgent agent = start(new InteropExtension(), writer)) {
+    try (RunningAgent agent = start(new MeshExtension(), new InteropExtension(), writer)) {
       agent.awaitStart();
 
       assertThatThrownBy(writes.getFirst()::join)

@@ -151,11 +151,6 @@ public final class ServerNode implements AutoCloseable {
     rollback.add(servers::close);
     Consumer<Server> extend =
         extensions.apply(new ServerParts(config, dependencies, cluster, servers, rpc, rpcMethods));
-    if (config.consulClients().enabled() && rpcMethods.otherProtocol().isEmpty()) {
-      throw new AgentException(
-          "consul_clients.enabled is set, but this agent runs without the extension"
-              + " consul-interop");
-    }
 
     RpcServer port = config.role().dev() ? listen(config, reloadable, rpcMethods) : null;
     if (port != null) {
