@@ -130,7 +130,8 @@ class AutoEncryptTest {
                 "",
                 "",
                 "",
-                false));
+                false,
+                System.getenv()));
 
     assertThat(https.get("/v1/kv/a").param("raw", "").sendOk().text()).isEqualTo("b");
   }
@@ -262,7 +263,16 @@ class AutoEncryptTest {
   private static Optional<RpcTls> tls(KeyManager... keys) throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys, TlsFiles.trust(folder + "/ca.pem", "").getTrustManagers(), null);
-    return Optional.of(new RpcTls(context, false, true, null));
+    return Optional.of(
+        new RpcTls(
+            context,
+            false,
+            true,
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            RpcTls.CallerPolicy.ALL_SERVERS));
   }
 
   private static KeyManager automatic() {

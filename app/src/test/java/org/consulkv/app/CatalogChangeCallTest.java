@@ -18,6 +18,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
@@ -38,7 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ProcessTier
 class CatalogChangeCallTest {
-  private static final Node EVIL = new Node("", "evil", "10.0.0.6", "dc1", null, null, 0, 0);
+  private static final Node EVIL =
+      new Node("", "evil", "10.0.0.6", "dc1", null, null, Locality.NONE, 0, 0);
   private static final Service OWN = Service.of("evil", "own", "own", 80);
 
   @SuppressWarnings("NullAway.Init") // by the method below
@@ -75,7 +77,7 @@ class CatalogChangeCallTest {
   }
 
   static Stream<Named<CatalogCommand>> invalid() {
-    Node badId = new Node("x", "evil", "10.0.0.6", "dc1", null, null, 0, 0);
+    Node badId = new Node("x", "evil", "10.0.0.6", "dc1", null, null, Locality.NONE, 0, 0);
     return Stream.of(
         Named.of("check of another node", checks(List.of(Check.of("n", "protected", "", "")))),
         Named.of("service of another node", service(Service.of("n", "web", "own", 1))),

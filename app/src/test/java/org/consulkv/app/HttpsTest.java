@@ -170,7 +170,8 @@ class HttpsTest {
               "",
               "",
               "",
-              false);
+              false,
+              System.getenv());
       assertThat(new Client(config).get("/v1/status/leader").sendOk().text()).contains("127.0.0.1");
       Client plain = new Client(ClientConfig.of(address));
       assertThatThrownBy(() -> plain.put("/v1/kv/a").body(new byte[200_000]).sendOk())
@@ -198,7 +199,8 @@ class HttpsTest {
               "",
               "",
               "",
-              false);
+              false,
+              System.getenv());
       assertThat(new Client(config).get("/v1/status/leader").sendOk().text()).contains("127.0.0.1");
       assertThatThrownBy(() -> new Client(ClientConfig.of(address)).get("/v1/kv/a").sendOk())
           .hasMessageContaining("HTTP request to an HTTPS server");
@@ -230,7 +232,8 @@ class HttpsTest {
             "",
             "",
             "",
-            false));
+            false,
+            System.getenv()));
   }
 
   private String file(String name) {

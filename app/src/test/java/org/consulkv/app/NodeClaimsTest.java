@@ -245,7 +245,17 @@ class NodeClaimsTest {
   private static String call(String method, Bytes request, KeyManager... keys) throws Exception {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys, TlsFiles.trust(folder + "/ca.pem", "").getTrustManagers(), null);
-    var tls = Optional.of(new RpcTls(context, false, true, null));
+    var tls =
+        Optional.of(
+            new RpcTls(
+                context,
+                false,
+                true,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                RpcTls.CallerPolicy.ALL_SERVERS));
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.serverPort);
     try (var rpc =
         RpcConnections.start("test", () -> tls, RpcLimits.DEFAULT.withTimeout(TIMEOUT))) {

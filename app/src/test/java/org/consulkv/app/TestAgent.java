@@ -97,7 +97,9 @@ final class TestAgent implements AutoCloseable {
                 this::load,
                 new SystemClock(),
                 timers,
-                randomSource),
+                randomSource,
+                _ -> true,
+                CompletableFuture.completedStage(null)),
             Extensions.ofAgent());
     http = HttpServer.start(agent);
     agent.awaitStart();

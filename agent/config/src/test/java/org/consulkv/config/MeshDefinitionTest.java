@@ -76,15 +76,8 @@ class MeshDefinitionTest {
                     List.of(
                         new Upstream("service", "db", "", "", 1, "", "", "", "{\"k\":\"v\"}"),
                         new Upstream(
-                            "prepared_query",
-                            "q",
-                            "dc2",
-                            "",
-                            0,
-                            "/run/q",
-                            "0600",
-                            "remote",
-                            "")))));
+                            "prepared_query", "q", "dc2", "", 0, "/run/q", "0600", "remote", "")),
+                    EnvoySettings.NONE)));
   }
 
   @Test

@@ -59,6 +59,7 @@ import org.consulkv.server.security.acl.ResolveToken;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.history.HistoryCommand;
 import org.consulkv.state.kv.Key;
@@ -191,7 +192,7 @@ class ClusterTest {
   }
 
   private static CatalogWrites.Change register(String output) {
-    var node = new Node("", "node1", "10.0.0.1", "dc1", null, null, 0, 0);
+    var node = new Node("", "node1", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     Check check = Check.of("node1", "c", "c", "").withResult("passing", output);
     return new CatalogWrites.Change(
         new CatalogCommand.Register(node, false, Optional.empty(), List.of(check)), true);

@@ -248,7 +248,9 @@ class RunningAgentTest {
             this::load,
             new SystemClock(),
             failing,
-            random);
+            random,
+            _ -> true,
+            CompletableFuture.completedStage(null));
 
     assertThatThrownBy(
             () -> {

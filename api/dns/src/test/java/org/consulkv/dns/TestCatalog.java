@@ -35,6 +35,7 @@ import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.query.PreparedQuery;
@@ -144,16 +145,20 @@ public final class TestCatalog {
 
   public TestCatalog nodeWithMeta(String name, String address, Map<String, String> meta) {
     return register(
-        new Node("", name, address, "dc1", null, meta, 0, 0), Optional.empty(), List.of());
+        new Node("", name, address, "dc1", null, meta, Locality.NONE, 0, 0),
+        Optional.empty(),
+        List.of());
   }
 
   public TestCatalog nodeWithAddresses(String name, String address, Map<String, String> tagged) {
     return register(
-        new Node("", name, address, "dc1", tagged, null, 0, 0), Optional.empty(), List.of());
+        new Node("", name, address, "dc1", tagged, null, Locality.NONE, 0, 0),
+        Optional.empty(),
+        List.of());
   }
 
   private static Node plain(String name, String address) {
-    return new Node("", name, address, "dc1", null, null, 0, 0);
+    return new Node("", name, address, "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   /// Registers an instance on an existing node.

@@ -53,6 +53,7 @@ import org.consulkv.runtime.self.AgentSelf;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.Maintenance;
 import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
@@ -111,7 +112,8 @@ final class FakeAgent implements Agent {
     var randomSource = new SystemRandomSource();
     local =
         new LocalState(
-            new Node(RunningApi.NODE_ID, "node1", "127.0.0.1", "dc1", null, null, 0, 0),
+            new Node(
+                RunningApi.NODE_ID, "node1", "127.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
             clock,
             new DeferredOutputs(timers, randomSource, Duration.ZERO),
             AgentTokens.DISABLED);

@@ -11,6 +11,7 @@ import org.consulkv.http.listener.RawClient;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
@@ -91,7 +92,7 @@ class LongReadTest {
 
   @Test
   void includePreparedQueriesWhoseResultsCountInTheBudget() throws IOException {
-    Node node = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
+    Node node = new Node("", "n", "10.0.0.1", "", null, null, Locality.NONE, 0, 0);
     agents.leader.store.apply(
         IntStream.range(0, KEYS)
             .mapToObj(i -> Optional.of(Service.of("n", "k/" + i, "web", 1)))

@@ -72,23 +72,6 @@ public record RpcTls(
     namedGroups = List.copyOf(namedGroups);
   }
 
-  /// With the default protocols, cipher suites and groups.
-  public RpcTls(
-      SSLContext context,
-      boolean verifyIncoming,
-      boolean verifyOutgoing,
-      @Nullable ServerName serverName) {
-    this(
-        context,
-        verifyIncoming,
-        verifyOutgoing,
-        List.of(),
-        List.of(),
-        List.of(),
-        serverName,
-        CallerPolicy.ALL_SERVERS);
-  }
-
   /// The same for connections to servers of another datacenter.
   RpcTls in(String datacenter) {
     return serverName == null

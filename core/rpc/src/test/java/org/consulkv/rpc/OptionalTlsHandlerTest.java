@@ -55,7 +55,16 @@ class OptionalTlsHandlerTest {
   }
 
   private EmbeddedChannel accept(boolean verifyIncoming) throws Exception {
-    var tls = new RpcTls(SSLContext.getDefault(), verifyIncoming, true, null);
+    var tls =
+        new RpcTls(
+            SSLContext.getDefault(),
+            verifyIncoming,
+            true,
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            RpcTls.CallerPolicy.ALL_SERVERS);
     EmbeddedChannel connection = new EmbeddedChannel();
     ConnectionProtocolDetector.accept(
         connection.pipeline(),

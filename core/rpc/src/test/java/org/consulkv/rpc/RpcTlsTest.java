@@ -37,6 +37,7 @@ import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tls.Identity;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,7 @@ class RpcTlsTest {
     member = context(DC1.toString());
     methods.on("echo", CompletableFuture::completedFuture);
     methods.onStream("echo", (in, out) -> in.transferTo(out));
-    listen(new RpcTls(member, true, true, null));
+    listen(tls(member, true, true, null));
   }
 
   @AfterEach
@@ -79,13 +80,13 @@ class RpcTlsTest {
 
   @Test
   void connectsIfBothCertificatesAreTrusted() throws Exception {
-    assertThat(echo(new RpcTls(member, true, true, DC1))).isEqualTo("hello");
-    assertThat(stream(new RpcTls(member, true, true, DC1))).isEqualTo("hello");
+    assertThat(echo(tls(member, true, true, DC1))).isEqualTo("hello");
+    assertThat(stream(tls(member, true, true, DC1))).isEqualTo("hello");
   }
 
   @Test
   void deliversLongAndShortResponsesUnchanged() throws Exception {
-    var tls = new RpcTls(member, true, true, DC1);
+    var tls = tls(member, true, true, DC1);
     var random = new Random(1);
     List<CompletableFuture<Boolean>> unchanged = new ArrayList<>();
     try (var client = RpcConnections.start("test", () -> Optional.of(tls), LONG_TIMEOUT)) {
@@ -108,13 +109,13 @@ class RpcTlsTest {
     var west = new RpcTls.ServerName("eu_west", "consul");
     SSLContext context = context(west.toString());
     server.close();
-    listen(new RpcTls(context, true, true, null));
-    assertThat(echo(new RpcTls(context, true, true, west))).isEqualTo("hello");
-    assertThat(stream(new RpcTls(context, true, true, west))).isEqualTo("hello");
+    listen(tls(context, true, true, null));
+    assertThat(echo(tls(context, true, true, west))).isEqualTo("hello");
+    assertThat(stream(tls(context, true, true, west))).isEqualTo("hello");
 
     try (var log = new TlsLog()) {
-      assertUnreachable(new RpcTls(context, true, true, DC1));
-      assertThatThrownBy(() -> stream(new RpcTls(context, true, true, DC1)))
+      assertUnreachable(tls(context, true, true, DC1));
+      assertThatThrownBy(() -> stream(tls(context, true, true, DC1)))
           .isInstanceOf(RpcException.class);
       assertThat(log.lines)
           .anyMatch(it -> it.matches("WARN.*valid for server.eu_west.consul, not.*"));
@@ -127,19 +128,19 @@ class RpcTlsTest {
     server.close();
     listen(Optional::empty, LONG_TIMEOUT);
     try (var log = new TlsLog()) {
-      assertUnreachable(new RpcTls(member, true, true, DC1));
+      assertUnreachable(tls(member, true, true, DC1));
       assertThat(log.lines).anyMatch(it -> it.contains("this agent has no certificate"));
     }
   }
 
   @Test
   void refusesAServerWithAnotherName() {
-    assertUnreachable(new RpcTls(member, true, true, DC2));
+    assertUnreachable(tls(member, true, true, DC2));
   }
 
   @Test
   void expectsTheNameOfTheOtherDatacenterInItsCertificates() throws Exception {
-    RpcTls tls = new RpcTls(member, true, true, DC2);
+    RpcTls tls = tls(member, true, true, DC2);
     try (var client = RpcConnections.start("test", () -> Optional.of(tls), LONG_TIMEOUT)) {
       assertThat(echo(client.in("dc1"))).isEqualTo("hello");
       assertThat(stream(client.in("dc1"))).isEqualTo("hello");
@@ -150,16 +151,16 @@ class RpcTlsTest {
 
   @Test
   void requiresATrustedCertificateWithVerifyIncoming() throws Exception {
-    RpcTls plain = new RpcTls(member, true, false, null);
+    RpcTls plain = tls(member, true, false, null);
     assertThatThrownBy(() -> echo(plain)).isInstanceOf(ExecutionException.class);
-    assertThatThrownBy(() -> echo(new RpcTls(context("stranger"), true, true, null)))
+    assertThatThrownBy(() -> echo(tls(context("stranger"), true, true, null)))
         .isInstanceOf(ExecutionException.class);
 
     server.close();
-    listen(new RpcTls(member, false, true, null));
+    listen(tls(member, false, true, null));
     assertThat(echo(plain)).isEqualTo("hello");
     assertThat(stream(plain)).isEqualTo("hello");
-    assertThat(echo(new RpcTls(member, true, true, null))).isEqualTo("hello");
+    assertThat(echo(tls(member, true, true, null))).isEqualTo("hello");
   }
 
   @Test
@@ -186,10 +187,10 @@ class RpcTlsTest {
 
   @Test
   void closesConnectionsWithoutARequestAfterTheHandshake() throws Exception {
-    assertThat(echo(new RpcTls(member, true, true, DC1))).as("the first").isEqualTo("hello");
+    assertThat(echo(tls(member, true, true, DC1))).as("the first").isEqualTo("hello");
     server.close();
     Duration soon = Duration.ofSeconds(2); // a handshake takes its time, too
-    listen(new RpcTls(member, false, true, null), RpcLimits.DEFAULT.withIncoming(() -> 9, soon));
+    listen(tls(member, false, true, null), RpcLimits.DEFAULT.withIncoming(() -> 9, soon));
     try (var socket = member.getSocketFactory().createSocket()) {
       socket.connect(server.address());
       socket.setSoTimeout(30_000);
@@ -206,8 +207,8 @@ class RpcTlsTest {
 
   @Test
   void usesChangedCertificatesForNewConnections() throws Exception {
-    RpcTls old = new RpcTls(member, true, true, DC1);
-    RpcTls renewed = new RpcTls(context("stranger"), true, true, null);
+    RpcTls old = tls(member, true, true, DC1);
+    RpcTls renewed = tls(context("stranger"), true, true, null);
     var served = new AtomicReference<>(old);
     var shown = new AtomicReference<>(old);
     server.close();
@@ -337,5 +338,21 @@ class RpcTlsTest {
       logger.detachAppender(this);
       logger.setLevel(null);
     }
+  }
+
+  private static RpcTls tls(
+      SSLContext context,
+      boolean verifyIncoming,
+      boolean verifyOutgoing,
+      RpcTls.@Nullable ServerName name) {
+    return new RpcTls(
+        context,
+        verifyIncoming,
+        verifyOutgoing,
+        List.of(),
+        List.of(),
+        List.of(),
+        name,
+        RpcTls.CallerPolicy.ALL_SERVERS);
   }
 }

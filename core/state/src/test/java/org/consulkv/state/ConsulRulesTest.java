@@ -10,6 +10,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
@@ -65,7 +66,7 @@ class ConsulRulesTest {
   }
 
   private static Node nodeWithId(String name) {
-    return new Node(NODE_ID, name, "10.0.0.1", "dc1", null, null, 0, 0);
+    return new Node(NODE_ID, name, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   @Test

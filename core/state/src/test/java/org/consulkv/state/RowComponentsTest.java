@@ -16,6 +16,7 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.codec.MessageReader;
@@ -101,7 +102,7 @@ class RowComponentsTest {
             check -> {
               var store = new TestStore();
               for (Check each : List.of(sample, check)) {
-                var node = new Node("", each.node(), "", "", null, null, 0, 0);
+                var node = new Node("", each.node(), "", "", null, null, Locality.NONE, 0, 0);
                 Service service = Service.of(each.node(), each.serviceId(), "s", 0);
                 store.apply(new Register(node, false, Optional.of(service), List.of(each)));
               }

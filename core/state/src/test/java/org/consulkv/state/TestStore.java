@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
@@ -80,7 +81,7 @@ public final class TestStore {
   }
 
   public static Node node(String name) {
-    return new Node("", name, "10.0.0.1", "dc1", null, null, 0, 0);
+    return new Node("", name, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   /// A check of a service.

@@ -101,7 +101,9 @@ class InteropExtensionTest {
             () -> loaded,
             new SystemClock(),
             timers,
-            random),
+            random,
+            _ -> true,
+            CompletableFuture.completedStage(null)),
         List.of(extensions),
         AgentNetwork.DEDICATED);
   }

@@ -68,6 +68,7 @@ class OperationsTest {
           entry("interop.takeover.TakeoverSetup", "pauses writes and the expiry of sessions"),
           entry("interop.InteropExtension", "gives a server the snapshot format of Consul"),
           entry("routing.router.OperationHandler", "checks the fences of writes"),
+          entry("cache.view.Views", "has a ViewHistory of its own, for selections from its views"),
           entry("telemetry.server.StateGauges", "counts the rows of the state for metrics"),
           entry(
               "interop.takeover.ConsulAgentMonitor",

@@ -14,6 +14,7 @@ import org.consulkv.state.acl.Policy;
 import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding;
@@ -71,7 +72,7 @@ public final class Writes {
   }
 
   static Node node(String name, String address) {
-    return new Node("", name, address, "dc1", null, null, 0, 0);
+    return new Node("", name, address, "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   /// Registers an instance with one check.

@@ -1,7 +1,6 @@
 package org.consulkv.environment.process;
 
 import java.net.InetSocketAddress;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,25 +25,6 @@ public record AgentDependencies(
     RandomSource randomSource,
     Predicate<InetSocketAddress> reachable,
     CompletionStage<Void> tokensCreated) {
-  /// For an agent whose links are never cut, and which creates no tokens.
-  public AgentDependencies(
-      AgentIdentity identity,
-      LogControl log,
-      Supplier<LoadedConfig> reloaded,
-      Clock clock,
-      Timers timers,
-      RandomSource randomSource) {
-    this(
-        identity,
-        log,
-        reloaded,
-        clock,
-        timers,
-        randomSource,
-        _ -> true,
-        CompletableFuture.completedStage(null));
-  }
-
   public AgentDependencies withTimers(Timers other) {
     return new AgentDependencies(
         identity, log, reloaded, clock, other, randomSource, reachable, tokensCreated);

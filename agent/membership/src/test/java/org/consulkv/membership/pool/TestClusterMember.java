@@ -60,7 +60,9 @@ final class TestClusterMember implements AutoCloseable {
                 () -> loaded,
                 new SystemClock(),
                 timers,
-                randomSource),
+                randomSource,
+                _ -> true,
+                CompletableFuture.completedStage(null)),
             AgentNetwork.DEDICATED,
             metrics);
     cluster.await();

@@ -25,6 +25,7 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,7 +110,7 @@ class LocalAliasSourceTest {
     try (AliasSource.AliasWatch _ =
         source.watch(alias, new Probe.Alias("other", ""), reported::add)) {
       assertThat(next()).isEmpty();
-      Node other = new Node("", "other", "10.0.0.2", "dc1", null, null, 0, 0);
+      Node other = new Node("", "other", "10.0.0.2", "dc1", null, null, Locality.NONE, 0, 0);
       agent.changeCatalog(
           new Register(
               other,
@@ -127,7 +128,7 @@ class LocalAliasSourceTest {
     Check large = Check.of("other", "b", "b", "").withResult("critical", "x".repeat(100_000));
     agent.changeCatalog(
         new Register(
-            new Node("", "other", "10.0.0.2", "dc1", null, null, 0, 0),
+            new Node("", "other", "10.0.0.2", "dc1", null, null, Locality.NONE, 0, 0),
             false,
             Optional.empty(),
             List.of(Check.of("other", "a", "a", "warning"), large)));

@@ -33,6 +33,7 @@ import org.consulkv.state.Outcome;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
@@ -74,7 +75,15 @@ public final class SimulatedAgent {
     ServerConfig config = server.config();
     Node node =
         new Node(
-            ID, "node1", "127.0.0.1", "dc1", config.taggedAddresses(), config.nodeMeta(), 0, 0);
+            ID,
+            "node1",
+            "127.0.0.1",
+            "dc1",
+            config.taggedAddresses(),
+            config.nodeMeta(),
+            Locality.NONE,
+            0,
+            0);
     state =
         new LocalState(
             node, time, new DeferredOutputs(time, randomSource, deferral), AgentTokens.DISABLED);

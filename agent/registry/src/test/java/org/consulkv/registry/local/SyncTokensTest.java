@@ -11,6 +11,7 @@ import org.consulkv.config.security.AclTokensConfig;
 import org.consulkv.registry.local.SyncPlan.SyncStep;
 import org.consulkv.routing.acl.AgentTokens;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -37,7 +38,7 @@ class SyncTokensTest {
   private static LocalState state(AgentTokens tokens) {
     VirtualTime time = new VirtualTime();
     return new LocalState(
-        new Node("", "n1", "127.0.0.1", "dc1", null, null, 0, 0),
+        new Node("", "n1", "127.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
         time,
         new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO),
         tokens);

@@ -42,6 +42,7 @@ import org.consulkv.server.engine.peer.ClusterMember.Status;
 import org.consulkv.server.engine.peer.ClusterMembers;
 import org.consulkv.server.engine.settings.ServerConfig;
 import org.consulkv.state.Outcome;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.store.Store;
 import org.consulkv.testkit.log.DirectLog;
@@ -110,7 +111,15 @@ final class SimulatedProcess implements ClusterMembers {
     state =
         new LocalState(
             new Node(
-                id, name, ip, "dc1", Map.of("lan", ip), Map.of("consul-network-segment", ""), 0, 0),
+                id,
+                name,
+                ip,
+                "dc1",
+                Map.of("lan", ip),
+                Map.of("consul-network-segment", ""),
+                Locality.NONE,
+                0,
+                0),
             cluster.time,
             new DeferredOutputs(timers, cluster.randomSource, Duration.ZERO),
             AgentTokens.DISABLED);

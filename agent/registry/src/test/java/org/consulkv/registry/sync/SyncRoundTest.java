@@ -23,6 +23,7 @@ import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -46,7 +47,7 @@ class SyncRoundTest {
   private final VirtualTime time = new VirtualTime();
   private final LocalState state =
       new LocalState(
-          new Node("", "n1", "127.0.0.1", "dc1", Map.of(), Map.of(), 0, 0),
+          new Node("", "n1", "127.0.0.1", "dc1", Map.of(), Map.of(), Locality.NONE, 0, 0),
           time,
           new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO),
           AgentTokens.DISABLED);

@@ -91,24 +91,9 @@ public final class BootstrapLog<R> implements ReplicatedLog<R> {
   @Override
   public LogStatus status() {
     LogStatus status = log.status();
-    if (serves) {
-      return status;
-    }
-    return new LogStatus(
-        status.id(),
-        LogStatus.Role.FOLLOWER,
-        Optional.empty(),
-        status.peers(),
-        status.peersIndex(),
-        status.term(),
-        status.lastLogIndex(),
-        status.lastLogTerm(),
-        status.commitIndex(),
-        status.appliedIndex(),
-        status.snapshotIndex(),
-        status.snapshotTerm(),
-        status.pendingApply(),
-        Duration.ZERO);
+    return serves
+        ? status
+        : status.following(Optional.empty()).withPeers(status.peers(), Duration.ZERO);
   }
 
   @Override

@@ -64,51 +64,27 @@ import org.slf4j.LoggerFactory;
 /// The store, the log and the server of this agent, started and stopped together.
 ///
 /// Threading: started and closed by the thread that runs the agent.
-public final class ServerNode implements AutoCloseable {
+///
+/// @param rpcMethods the methods for calls from other agents
+/// @param rpc for calls to other agents
+/// @param port null unless the log is in memory; a log on disk listens itself
+public record ServerNode(
+    RpcMethods rpcMethods,
+    RpcClient rpc,
+    VerifiedServers servers,
+    @Nullable RpcServer port,
+    ServerLog log,
+    Server server,
+    ClusterRpc clusterRpc,
+    CompletableFuture<LogTasks> logTasks,
+    Optional<ScheduledSnapshots> snapshots,
+    LeaderContactMetrics leaderContact,
+    GracefulShutdown shutdown)
+    implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
-  private final RpcMethods rpcMethods;
-  private final RpcClient rpc;
-  private final VerifiedServers servers;
-  private final @Nullable RpcServer port;
-  private final ServerLog log;
-  private final Server server;
-  private final ClusterRpc clusterRpc;
-  private final CompletableFuture<LogTasks> logTasks;
-  private final Optional<ScheduledSnapshots> snapshots;
-  private final LeaderContactMetrics leaderContact;
-  private final GracefulShutdown shutdown;
-
   /// The tasks that start when the log is open.
-  private record LogTasks(
-      Optional<ClusterBootstrap> bootstrap, Optional<ServerMetadataFile> metadata) {}
-
-  /// @param rpcMethods the methods for calls from other agents
-  private ServerNode(
-      RpcMethods rpcMethods,
-      RpcClient rpc,
-      VerifiedServers servers,
-      @Nullable RpcServer port,
-      ServerLog log,
-      Server server,
-      ClusterRpc clusterRpc,
-      CompletableFuture<LogTasks> logTasks,
-      Optional<ScheduledSnapshots> snapshots,
-      LeaderContactMetrics leaderContact,
-      GracefulShutdown shutdown) {
-    this.rpcMethods = rpcMethods;
-    this.rpc = rpc;
-    this.servers = servers;
-    this.port = port;
-    this.log = log;
-    this.server = server;
-    this.clusterRpc = clusterRpc;
-    this.logTasks = logTasks;
-    this.snapshots = snapshots;
-
-    this.leaderContact = leaderContact;
-    this.shutdown = shutdown;
-  }
+  record LogTasks(Optional<ClusterBootstrap> bootstrap, Optional<ServerMetadataFile> metadata) {}
 
   /// Returns before the log is [#opened].
   ///
@@ -392,24 +368,6 @@ public final class ServerNode implements AutoCloseable {
   /// As [ServerLog#opened], and the server answers the calls of other servers.
   public CompletableFuture<?> opened() {
     return logTasks.copy();
-  }
-
-  public Server server() {
-    return server;
-  }
-
-  /// The methods for calls from other agents.
-  public RpcMethods rpcMethods() {
-    return rpcMethods;
-  }
-
-  public VerifiedServers servers() {
-    return servers;
-  }
-
-  /// For calls to other agents.
-  public RpcClient rpc() {
-    return rpc;
   }
 
   /// Transfers leadership and completes open requests. Completes when this server may stop, and

@@ -31,42 +31,9 @@ public record ClientConfig(
     Map<String, String> environment) {
   public static final String DEFAULT_ADDRESS = "127.0.0.1:8500";
 
-  /// With the environment of this process.
-  public ClientConfig(
-      String address,
-      String token,
-      String basicAuth,
-      boolean tls,
-      boolean tlsVerify,
-      String caFile,
-      String caPath,
-      String clientCert,
-      String clientKey,
-      String tlsServerName,
-      String datacenter,
-      String namespace,
-      String partition,
-      boolean stale) {
-    this(
-        address,
-        token,
-        basicAuth,
-        tls,
-        tlsVerify,
-        caFile,
-        caPath,
-        clientCert,
-        clientKey,
-        tlsServerName,
-        datacenter,
-        namespace,
-        partition,
-        stale,
-        System.getenv());
-  }
-
   /// Returns a configuration with an address and defaults for everything else.
   public static ClientConfig of(String address) {
-    return new ClientConfig(address, "", "", false, true, "", "", "", "", "", "", "", "", false);
+    return new ClientConfig(
+        address, "", "", false, true, "", "", "", "", "", "", "", "", false, System.getenv());
   }
 }

@@ -39,7 +39,21 @@ public final class HttpHandler implements WatchHandler {
     this.client =
         new Client(
             new ClientConfig(
-                address, "", "", false, verifyTls, "", "", "", "", "", "", "", "", false));
+                address,
+                "",
+                "",
+                false,
+                verifyTls,
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                false,
+                System.getenv()));
     this.method = method;
     this.path = slash < 0 ? "/" : url.substring(slash);
     this.headers = Map.copyOf(headers);

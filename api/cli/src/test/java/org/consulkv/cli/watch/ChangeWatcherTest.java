@@ -35,7 +35,21 @@ class ChangeWatcherTest {
     Client client =
         new Client(
             new ClientConfig(
-                agent.address(), "", "", false, true, "", "", "", "", "", "", "", "", false));
+                agent.address(),
+                "",
+                "",
+                false,
+                true,
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                false,
+                System.getenv()));
     WatchSpec spec = new WatchSpec("keyprefix", "", "w/", "", "", List.of(), false, "", "", "");
     new ChangeWatcher(client, WatchQuery.of(spec), handler, _ -> {}, _ -> {}).run();
   }

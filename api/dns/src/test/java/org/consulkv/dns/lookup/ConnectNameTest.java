@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.consulkv.dns.TestCatalog;
+import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Service;
@@ -29,7 +30,8 @@ class ConnectNameTest {
 
   @Test
   void appliesARuleToEverySpellingOfTheDestination() {
-    Proxy proxy = new Proxy("DB", "", "", 0, "", "", 0, false, "", "", "", List.of());
+    Proxy proxy =
+        new Proxy("DB", "", "", 0, "", "", 0, false, "", "", "", List.of(), EnvoySettings.NONE);
     catalog.instance(
         Service.of("node1", "px", "px", 80).toBuilder()
             .kind(Service.PROXY)
@@ -44,7 +46,8 @@ class ConnectNameTest {
 
   @Test
   void returnsProxiesOnlyToCallersThatMayReadTheirDestination() {
-    Proxy proxy = new Proxy("db", "", "", 0, "", "", 0, false, "", "", "", List.of());
+    Proxy proxy =
+        new Proxy("db", "", "", 0, "", "", 0, false, "", "", "", List.of(), EnvoySettings.NONE);
     catalog.instance(
         Service.of("node1", "px", "px", 80).toBuilder()
             .kind(Service.PROXY)

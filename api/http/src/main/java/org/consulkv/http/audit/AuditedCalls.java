@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.CallAudit;
@@ -76,27 +75,7 @@ public record AuditedCalls(AuditLog log, Authenticator access) implements CallAu
   }
 
   /// Threading: thread-safe.
-  private static final class Trail implements AuditTrail {
-    private volatile List<String> resources = List.of();
-    private volatile boolean denied;
-
-    @Override
-    public void concerns(Supplier<List<String>> names) {
-      List<String> found = names.get();
-      if (!found.isEmpty()) {
-        resources = List.copyOf(found);
-      }
-    }
-
-    @Override
-    public void denied() {
-      denied = true;
-    }
-
-    @Override
-    public void retried() {
-      denied = false;
-    }
+  private static final class Trail extends RecordedTrail {
 
     /// An unknown token, and a denial by the leader, do not pass the trail.
     boolean isDenied(@Nullable Throwable failure) {

@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.PacedResponse;
 import org.consulkv.http.listener.PendingResponse;
@@ -17,7 +16,6 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.limits.caller.CallerId;
-import org.consulkv.ports.AuditTrail;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// instead would be too late: the change has happened by then.
 ///
 /// Threading: as [Exchange]; the fields are thread-safe because any thread may send.
-public final class AuditedExchange implements Exchange, AuditTrail {
+public final class AuditedExchange extends RecordedTrail implements Exchange {
   private final Exchange delegate;
   private final ApiRequest request;
   private final AuditLog log;
@@ -40,8 +38,6 @@ public final class AuditedExchange implements Exchange, AuditTrail {
   /// Completes when the start was queued; null for a read that is recorded only if it is denied.
   private volatile @Nullable CompletableFuture<AuditEvent> started;
 
-  private volatile List<String> resources = List.of();
-  private volatile boolean denied;
   private @Nullable CompletableFuture<Void> admitted;
 
   public AuditedExchange(Exchange delegate, ApiRequest request, AuditLog log) {
@@ -90,24 +86,6 @@ public final class AuditedExchange implements Exchange, AuditTrail {
     if (!stored) {
       throw new ApiException(ErrorKind.STORAGE, "request refused: the audit log cannot be written");
     }
-  }
-
-  @Override
-  public void concerns(Supplier<List<String>> names) {
-    List<String> found = names.get();
-    if (!found.isEmpty()) {
-      resources = List.copyOf(found);
-    }
-  }
-
-  @Override
-  public void denied() {
-    denied = true;
-  }
-
-  @Override
-  public void retried() {
-    denied = false;
   }
 
   private CompletableFuture<AuditEvent> event() {

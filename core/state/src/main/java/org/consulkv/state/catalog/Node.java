@@ -28,28 +28,6 @@ public record Node(
     locality = Objects.equals(locality, Locality.NONE) ? Locality.NONE : locality;
   }
 
-  /// A node without a locality.
-  public Node(
-      String id,
-      String name,
-      String address,
-      String datacenter,
-      @Nullable Map<String, String> taggedAddresses,
-      @Nullable Map<String, String> meta,
-      long createIndex,
-      long modifyIndex) {
-    this(
-        id,
-        name,
-        address,
-        datacenter,
-        taggedAddresses,
-        meta,
-        Locality.NONE,
-        createIndex,
-        modifyIndex);
-  }
-
   public Node withAddress(String other) {
     return new Node(
         id, name, other, datacenter, taggedAddresses, meta, locality, createIndex, modifyIndex);

@@ -26,7 +26,7 @@ public record Proxy(
   public static final int MAX_UPSTREAMS = 10_000;
 
   public static final Proxy NONE =
-      new Proxy("", "", "", 0, "", "", 0, false, "", "", "", List.of());
+      new Proxy("", "", "", 0, "", "", 0, false, "", "", "", List.of(), EnvoySettings.NONE);
 
   /// A service to which the proxy connects on behalf of its own service.
   ///
@@ -72,36 +72,6 @@ public record Proxy(
 
   public Proxy {
     upstreams = List.copyOf(upstreams);
-  }
-
-  /// A proxy without [EnvoySettings].
-  public Proxy(
-      String destinationServiceName,
-      String destinationServiceId,
-      String localServiceAddress,
-      int localServicePort,
-      String localServiceSocketPath,
-      String mode,
-      int outboundListenerPort,
-      boolean dialedDirectly,
-      String meshGateway,
-      String config,
-      String expose,
-      List<Upstream> upstreams) {
-    this(
-        destinationServiceName,
-        destinationServiceId,
-        localServiceAddress,
-        localServicePort,
-        localServiceSocketPath,
-        mode,
-        outboundListenerPort,
-        dialedDirectly,
-        meshGateway,
-        config,
-        expose,
-        upstreams,
-        EnvoySettings.NONE);
   }
 
   /// The [StateVersion] that can store these settings.

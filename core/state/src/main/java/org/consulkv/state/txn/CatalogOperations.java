@@ -1,6 +1,9 @@
 package org.consulkv.state.txn;
 
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.consulkv.ports.Invariant;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
@@ -23,16 +26,24 @@ final class CatalogOperations {
   private CatalogOperations() {}
 
   /// The node, service or check that an operation is about.
-  private interface Subject {
-    Optional<? extends Result> find(StateView view);
+  private record Subject<T>(
+      String name,
+      Function<StateView, Optional<T>> row,
+      Function<T, Result> result,
+      ToLongFunction<T> index,
+      Put put,
+      Consumer<Transaction> remove) {
+    Optional<Result> find(StateView view) {
+      return row.apply(view).map(result);
+    }
 
-    long modifyIndex(StateView view);
+    long modifyIndex(StateView view) {
+      return row.apply(view).map(index::applyAsLong).orElse(0L);
+    }
+  }
 
-    String name();
-
-    void put(Transaction txn) throws CatalogConflict;
-
-    void remove(Transaction txn);
+  private interface Put {
+    void accept(Transaction txn) throws CatalogConflict;
   }
 
   static Step writeNode(Transaction txn, TxnOp.NodeOp op) {
@@ -75,15 +86,15 @@ final class CatalogOperations {
     return get(view, subject(op.check()));
   }
 
-  private static Step get(StateView view, Subject subject) {
-    Optional<? extends Result> found = subject.find(view);
+  private static Step get(StateView view, Subject<?> subject) {
+    Optional<Result> found = subject.find(view);
     return found.isPresent()
         ? Step.of(found.get())
         : new Step.Failed(subject.name() + " doesn't exist");
   }
 
   private static Step change(
-      Transaction txn, CatalogVerb verb, Subject subject, long expectedIndex) {
+      Transaction txn, CatalogVerb verb, Subject<?> subject, long expectedIndex) {
     return switch (verb) {
       case SET -> set(txn, subject);
       case CAS ->
@@ -101,118 +112,49 @@ final class CatalogOperations {
     };
   }
 
-  private static Step set(Transaction txn, Subject subject) {
+  private static Step set(Transaction txn, Subject<?> subject) {
     try {
-      subject.put(txn);
+      subject.put().accept(txn);
       return Step.of(subject.find(txn).orElseThrow());
     } catch (CatalogConflict conflict) {
       return new Step.Failed(conflict.reason());
     }
   }
 
-  private static Step remove(Transaction txn, Subject subject) {
-    subject.remove(txn);
+  private static Step remove(Transaction txn, Subject<?> subject) {
+    subject.remove().accept(txn);
     return Step.NOTHING;
   }
 
-  private static Subject subject(Node node) {
-    return new Subject() {
-      private Optional<Node> row(StateView view) {
-        return view.first(CatalogTables.NODE_NAME, node.name(), WatchSet.NONE);
-      }
-
-      @Override
-      public Optional<NodeResult> find(StateView view) {
-        return row(view).map(NodeResult::new);
-      }
-
-      @Override
-      public long modifyIndex(StateView view) {
-        return row(view).map(Node::modifyIndex).orElse(0L);
-      }
-
-      @Override
-      public String name() {
-        return "node \"" + node.name() + "\"";
-      }
-
-      @Override
-      public void put(Transaction txn) throws CatalogConflict {
-        CatalogApply.putNode(txn, node);
-      }
-
-      @Override
-      public void remove(Transaction txn) {
-        CatalogApply.removeNode(txn, node.name());
-      }
-    };
+  private static Subject<Node> subject(Node node) {
+    return new Subject<>(
+        "node \"" + node.name() + "\"",
+        view -> view.first(CatalogTables.NODE_NAME, node.name(), WatchSet.NONE),
+        NodeResult::new,
+        Node::modifyIndex,
+        txn -> CatalogApply.putNode(txn, node),
+        txn -> CatalogApply.removeNode(txn, node.name()));
   }
 
-  private static Subject subject(Service service) {
-    return new Subject() {
-      private Optional<Service> row(StateView view) {
-        NodeScopedId at = new NodeScopedId(service.node(), service.id());
-        return view.first(CatalogTables.SERVICE_ID, at, WatchSet.NONE);
-      }
-
-      @Override
-      public Optional<ServiceResult> find(StateView view) {
-        return row(view).map(ServiceResult::new);
-      }
-
-      @Override
-      public long modifyIndex(StateView view) {
-        return row(view).map(Service::modifyIndex).orElse(0L);
-      }
-
-      @Override
-      public String name() {
-        return "service \"" + service.id() + "\" on node \"" + service.node() + "\"";
-      }
-
-      @Override
-      public void put(Transaction txn) throws CatalogConflict {
-        CatalogApply.putService(txn, service);
-      }
-
-      @Override
-      public void remove(Transaction txn) {
-        CatalogApply.removeService(txn, service.node(), service.id());
-      }
-    };
+  private static Subject<Service> subject(Service service) {
+    var at = new NodeScopedId(service.node(), service.id());
+    return new Subject<>(
+        "service \"" + service.id() + "\" on node \"" + service.node() + "\"",
+        view -> view.first(CatalogTables.SERVICE_ID, at, WatchSet.NONE),
+        ServiceResult::new,
+        Service::modifyIndex,
+        txn -> CatalogApply.putService(txn, service),
+        txn -> CatalogApply.removeService(txn, service.node(), service.id()));
   }
 
-  private static Subject subject(Check check) {
-    return new Subject() {
-      private Optional<Check> row(StateView view) {
-        NodeScopedId at = new NodeScopedId(check.node(), check.id());
-        return view.first(CatalogTables.CHECK_ID, at, WatchSet.NONE);
-      }
-
-      @Override
-      public Optional<CheckResult> find(StateView view) {
-        return row(view).map(CheckResult::new);
-      }
-
-      @Override
-      public long modifyIndex(StateView view) {
-        return row(view).map(Check::modifyIndex).orElse(0L);
-      }
-
-      @Override
-      public String name() {
-        return "check \"" + check.id() + "\" on node \"" + check.node() + "\"";
-      }
-
-      @Override
-      public void put(Transaction txn) throws CatalogConflict {
-        CatalogApply.putCheck(txn, check);
-      }
-
-      @Override
-      public void remove(Transaction txn) {
-        CatalogApply.removeCheck(txn, check.node(), check.id());
-      }
-    };
+  private static Subject<Check> subject(Check check) {
+    var at = new NodeScopedId(check.node(), check.id());
+    return new Subject<>(
+        "check \"" + check.id() + "\" on node \"" + check.node() + "\"",
+        view -> view.first(CatalogTables.CHECK_ID, at, WatchSet.NONE),
+        CheckResult::new,
+        Check::modifyIndex,
+        txn -> CatalogApply.putCheck(txn, check),
+        txn -> CatalogApply.removeCheck(txn, check.node(), check.id()));
   }
 }

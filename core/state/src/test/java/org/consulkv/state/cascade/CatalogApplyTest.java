@@ -20,6 +20,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.Watch;
@@ -336,12 +337,12 @@ class CatalogApplyTest {
   }
 
   private Outcome register(String id, String name) {
-    Node node = new Node(id, name, "10.0.0.1", "dc1", null, null, 0, 0);
+    Node node = new Node(id, name, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     return driver.apply(new Register(node, false, Optional.empty(), List.of()));
   }
 
   private static Node at(String name, String address) {
-    return new Node("", name, address, "dc1", null, null, 0, 0);
+    return new Node("", name, address, "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   private Snapshot snapshot() {

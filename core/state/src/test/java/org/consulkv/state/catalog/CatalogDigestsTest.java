@@ -131,7 +131,7 @@ class CatalogDigestsTest {
   }
 
   private static Register register(Service service, String nodeAddress) {
-    Node node = new Node("", service.node(), nodeAddress, "", null, null, 0, 0);
+    Node node = new Node("", service.node(), nodeAddress, "", null, null, Locality.NONE, 0, 0);
     return new Register(node, false, Optional.of(service), List.of());
   }
 

@@ -53,7 +53,9 @@ class ConnectQueriesTest {
   }
 
   private static Service proxy(String node, String id, String name, String destination) {
-    Proxy proxy = new Proxy(destination, "", "", 0, "", "", 0, false, "", "", "", List.of());
+    Proxy proxy =
+        new Proxy(
+            destination, "", "", 0, "", "", 0, false, "", "", "", List.of(), EnvoySettings.NONE);
     return Service.of(node, id, name, 20_000).toBuilder()
         .kind(Service.PROXY)
         .mesh(new MeshSettings(false, proxy))

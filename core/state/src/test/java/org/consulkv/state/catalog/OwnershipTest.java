@@ -28,7 +28,7 @@ class OwnershipTest {
   void register() {
     driver.apply(
         new CatalogCommand.Register(
-            new Node(NODE_ID, "n1", "10.0.0.1", "dc1", null, null, 0, 0),
+            new Node(NODE_ID, "n1", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
             false,
             Optional.of(Service.of("n1", "id", "web", 80)),
             List.of(

@@ -11,6 +11,7 @@ import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.EnvoySettings;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
@@ -160,6 +161,7 @@ public final class CommandGen {
         text(gen),
         gen.oneOf(List.of(Optional.<Map<String, String>>empty(), map(gen))).orElse(null),
         map(gen).orElse(null),
+        Locality.NONE,
         gen.below(9),
         gen.below(9));
   }

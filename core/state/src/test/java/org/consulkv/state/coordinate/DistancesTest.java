@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.store.CommandCodec;
@@ -56,7 +57,7 @@ class DistancesTest {
   }
 
   private void place(String node, double place) {
-    Node row = new Node("", node, "10.0.0.1", "dc1", null, null, 0, 0);
+    Node row = new Node("", node, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     var register = new Register(row, false, Optional.empty(), List.of());
     var update = new CoordinateCommand.Update(List.of(new NodeCoordinate(node, "", at(place))));
     store.apply(List.of(CommandCodec.encode(register), CommandCodec.encode(update)));

@@ -6,6 +6,7 @@ import java.util.UUID;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Command;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.kv.KvCommand.CompareAndSet;
 import org.consulkv.state.kv.KvCommand.Delete;
@@ -25,7 +26,7 @@ public final class KvGen {
   /// Registers the node that all sessions belong to.
   public static final Command NODE =
       new Register(
-          new Node("", "node1", "127.0.0.1", "dc1", null, null, 0, 0),
+          new Node("", "node1", "127.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
           false,
           Optional.empty(),
           List.of());

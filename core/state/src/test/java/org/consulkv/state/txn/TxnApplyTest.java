@@ -14,6 +14,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.state.Outcome;
 import org.consulkv.state.TestStore;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
@@ -181,7 +182,7 @@ class TxnApplyTest {
   }
 
   private static Node withId(String name, String id) {
-    return new Node(id, name, "10.0.0.1", "dc1", null, null, 0, 0);
+    return new Node(id, name, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   @Test

@@ -50,7 +50,8 @@ final class SourceFlags {
                 "",
                 "",
                 "",
-                false));
+                false,
+                System.getenv()));
     String tokenSource = tokenFile.isSet() ? "-from-token-file" : "CONSUL_FROM_TOKEN";
     var options =
         new Advice.Options("-from", "-from-token-file or CONSUL_FROM_TOKEN", tokenSource, "-from-");

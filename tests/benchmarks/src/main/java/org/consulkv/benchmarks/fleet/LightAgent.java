@@ -72,7 +72,15 @@ final class LightAgent implements AutoCloseable {
     RandomSource random = new SystemRandomSource();
     var identity = new AgentIdentity(random.uuid().toString(), Optional.empty());
     var dependencies =
-        new AgentDependencies(identity, new NoLog(), this::load, new SystemClock(), timers, random);
+        new AgentDependencies(
+            identity,
+            new NoLog(),
+            this::load,
+            new SystemClock(),
+            timers,
+            random,
+            _ -> true,
+            CompletableFuture.completedStage(null));
     agent = RunningAgent.startEmbedded(load(), dependencies, List.of(), network);
     views = agent.views();
     var reads = new ViewReads(views, Thread::startVirtualThread, MemoryPlan.PROCESS.openRequests());

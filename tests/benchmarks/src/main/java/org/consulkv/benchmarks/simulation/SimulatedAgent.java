@@ -43,6 +43,7 @@ import org.consulkv.routing.router.RpcRateLimiter;
 import org.consulkv.server.Server;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.SyntaxFields;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 
 /// A client agent with one service, and the product's own anti-entropy, watch of its catalog entry,
@@ -86,6 +87,7 @@ final class SimulatedAgent {
                 Machine.DATACENTER,
                 Map.of("lan", ip, "wan", ip),
                 Map.of("consul-network-segment", ""),
+                Locality.NONE,
                 0,
                 0),
             network.time,

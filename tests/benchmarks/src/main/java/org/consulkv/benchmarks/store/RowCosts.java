@@ -26,6 +26,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.StateVersion;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
@@ -179,6 +180,7 @@ public final class RowCosts {
             "dc1",
             Map.of("lan", address, "lan_ipv4", address, "wan", address, "wan_ipv4", address),
             Map.of("consul-network-segment", "", "zone", "zone-" + number % 3),
+            Locality.NONE,
             0,
             0);
     Check alive =

@@ -30,6 +30,7 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.CatalogQueries.Instance;
 import org.consulkv.state.catalog.CatalogQueries.NodeServices;
 import org.consulkv.state.catalog.CatalogTables;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.configentry.GatewayQueries;
@@ -107,7 +108,7 @@ public final class CatalogReads {
   public record SelectedServices(Map<String, String> meta, String selection)
       implements CatalogRead<Map<String, SortedSet<String>>>,
           CachedRead<Map<String, SortedSet<String>>> {
-    private static final Node HIDDEN = new Node("", "", "", "", null, null, 0, 0);
+    private static final Node HIDDEN = new Node("", "", "", "", null, null, Locality.NONE, 0, 0);
 
     @Override
     public void validate() {

@@ -96,7 +96,9 @@ public final class MemberRegistration {
             .isPresent();
     // Without the id: if the machine was renamed before this is applied, the old name must not
     // take the id back.
-    Node unnamed = new Node("", node.name(), node.address(), node.datacenter(), null, null, 0, 0);
+    Node unnamed =
+        new Node(
+            "", node.name(), node.address(), node.datacenter(), null, null, Locality.NONE, 0, 0);
     Check critical = check(node.name(), Check.CRITICAL, GONE, reconnectTimeout(view, node.name()));
     return known ? List.of() : List.of(register(unnamed, true, null, critical));
   }

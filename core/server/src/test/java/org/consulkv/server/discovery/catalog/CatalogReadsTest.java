@@ -17,6 +17,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.store.CommandCodec;
@@ -109,7 +110,7 @@ class CatalogReadsTest {
   }
 
   private static Node node(Gen gen, String name) {
-    return new Node("", name, "10.0.0." + gen.below(3), "dc1", null, null, 0, 0);
+    return new Node("", name, "10.0.0." + gen.below(3), "dc1", null, null, Locality.NONE, 0, 0);
   }
 
   private static Check check(Gen gen, String node, String service) {

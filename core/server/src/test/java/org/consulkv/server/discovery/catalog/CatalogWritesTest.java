@@ -14,6 +14,7 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
@@ -21,16 +22,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CatalogWritesTest {
-  private static final Node NODE = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
+  private static final Node NODE =
+      new Node("", "web", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
 
   private final TestServer server = new TestServer();
 
   @Test
   void registrationNamesItsNodeAndSaysWhereItIs() {
     refused(named(""), "Must provide node");
-    Node nowhere = new Node("", "web", "", "dc1", null, null, 0, 0);
+    Node nowhere = new Node("", "web", "", "dc1", null, null, Locality.NONE, 0, 0);
     refused(of(nowhere, null), "Must provide address if SkipNodeUpdate is not set");
-    Node odd = new Node("notauuid", "web", "10.0.0.1", "dc1", null, null, 0, 0);
+    Node odd = new Node("notauuid", "web", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     refused(of(odd, null), "Bad node ID: uuid string is wrong length");
   }
 
@@ -100,7 +102,7 @@ class CatalogWritesTest {
   }
 
   private static Register named(String name) {
-    return of(new Node("", name, "10.0.0.1", "dc1", null, null, 0, 0), null);
+    return of(new Node("", name, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0), null);
   }
 
   private static Register of(Node node, @Nullable Service service) {

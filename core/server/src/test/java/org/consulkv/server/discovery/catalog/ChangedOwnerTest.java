@@ -32,6 +32,7 @@ import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.txn.CatalogVerb;
@@ -48,7 +49,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The stale state stands for commands that are in the log but not applied yet.
 class ChangedOwnerTest {
   private static final String ID = "8b2e5c7a-9999-2222-3333-444455556666";
-  private static final Node NODE = new Node("", "n", "10.0.0.1", "dc1", null, null, 0, 0);
+  private static final Node NODE =
+      new Node("", "n", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
   private static final Authorizer WEB =
       Authorizer.of(
           List.of(
@@ -87,7 +89,7 @@ class ChangedOwnerTest {
 
   private static Register node(String name) {
     return new Register(
-        new Node(ID, name, "10.0.0.2", "dc1", null, null, 0, 0),
+        new Node(ID, name, "10.0.0.2", "dc1", null, null, Locality.NONE, 0, 0),
         false,
         Optional.empty(),
         List.of());

@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.consulkv.state.catalog.EnvoySettings;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Proxy;
 import org.consulkv.state.catalog.Proxy.Upstream;
@@ -80,7 +81,8 @@ class MeshValidatorTest {
 
   @Test
   void refusesAGatewayThatIsAProxyAsWell() {
-    Proxy proxy = new Proxy("db", "", "", 0, "", "", 0, false, "", "", "", List.of());
+    Proxy proxy =
+        new Proxy("db", "", "", 0, "", "", 0, false, "", "", "", List.of(), EnvoySettings.NONE);
     Service gateway =
         Service.of("n", "g", "g", 1).toBuilder()
             .kind("ingress-gateway")
@@ -92,7 +94,20 @@ class MeshValidatorTest {
   private static List<String> errors(
       int port, boolean connectNative, String destination, Upstream... upstreams) {
     Proxy proxy =
-        new Proxy(destination, "", "", 0, "", "", 0, false, "", "", "", List.of(upstreams));
+        new Proxy(
+            destination,
+            "",
+            "",
+            0,
+            "",
+            "",
+            0,
+            false,
+            "",
+            "",
+            "",
+            List.of(upstreams),
+            EnvoySettings.NONE);
     return MeshValidator.errors(
         Service.of("n", "p", "p", port).toBuilder()
             .kind(Service.PROXY)

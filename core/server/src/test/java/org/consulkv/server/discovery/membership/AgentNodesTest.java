@@ -12,6 +12,7 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.radix.RowMeter;
 import org.consulkv.state.store.CommandCodec;
@@ -57,7 +58,7 @@ class AgentNodesTest {
   private static Register register(String name, boolean hasSegment, String check) {
     Map<String, String> meta = hasSegment ? Map.of("consul-network-segment", "") : null;
     return new Register(
-        new Node("", name, "10.0.0.1", "", null, meta, 0, 0),
+        new Node("", name, "10.0.0.1", "", null, meta, Locality.NONE, 0, 0),
         false,
         Optional.empty(),
         List.of(Check.of(name, check, check, Check.PASSING)));

@@ -19,6 +19,7 @@ import org.consulkv.server.keyvalue.session.Sessions;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogQueries;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.radix.WatchSet;
@@ -100,7 +101,17 @@ class ReconcilerTest {
   @Test
   void keepsWhatTheNodeRegisteredWhenItsAddressChanges() {
     pool.put(FakeClusterMembers.client("web1", ID, "10.0.0.7"));
-    Node own = new Node(ID, "web1", "10.0.0.7", "dc1", Map.of("lan", "x"), Map.of("m", "1"), 0, 0);
+    Node own =
+        new Node(
+            ID,
+            "web1",
+            "10.0.0.7",
+            "dc1",
+            Map.of("lan", "x"),
+            Map.of("m", "1"),
+            Locality.NONE,
+            0,
+            0);
     leader
         .server
         .writes()
@@ -114,7 +125,17 @@ class ReconcilerTest {
   @Test
   void keepsWhatANewNodeRegisteredDuringTheRound() {
     var before = leader.store.snapshot();
-    Node own = new Node(ID, "web1", "10.0.0.7", "dc1", Map.of("lan", "x"), Map.of("m", "1"), 0, 0);
+    Node own =
+        new Node(
+            ID,
+            "web1",
+            "10.0.0.7",
+            "dc1",
+            Map.of("lan", "x"),
+            Map.of("m", "1"),
+            Locality.NONE,
+            0,
+            0);
     leader
         .server
         .writes()
@@ -220,7 +241,7 @@ class ReconcilerTest {
 
   @Test
   void ignoresNodesWithoutAnAgent() {
-    Node external = new Node("", "external", "192.0.2.1", "dc1", null, null, 0, 0);
+    Node external = new Node("", "external", "192.0.2.1", "dc1", null, null, Locality.NONE, 0, 0);
     leader
         .server
         .writes()

@@ -22,6 +22,8 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.Stamp;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.EnvoySettings;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
@@ -210,7 +212,8 @@ class HealthSummaryTest {
   }
 
   private static Service proxy(String service, String id) {
-    var proxy = new Proxy(service, id, "", 0, "", "", 0, false, "", "", "", List.of());
+    var proxy =
+        new Proxy(service, id, "", 0, "", "", 0, false, "", "", "", List.of(), EnvoySettings.NONE);
     return Service.of("n", "proxy", "proxy", 2).toBuilder()
         .kind(Service.PROXY)
         .mesh(new MeshSettings(false, proxy))
@@ -228,7 +231,7 @@ class HealthSummaryTest {
   }
 
   private void register(long millis, Optional<Service> service, Check check) {
-    Node node = new Node("", check.node(), "10.0.0.1", "", null, null, 0, 0);
+    Node node = new Node("", check.node(), "10.0.0.1", "", null, null, Locality.NONE, 0, 0);
     var register = new Register(node, false, service, List.of(check));
     catalog.apply(
         List.of(CommandCodec.encode(new Command.Stamped(register, new Stamp(millis, "", null)))));
@@ -249,7 +252,7 @@ class HealthSummaryTest {
 
   private static String summaryOfAFailureAt(long millis) {
     Store store = new Store();
-    Node node = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
+    Node node = new Node("", "n", "10.0.0.1", "", null, null, Locality.NONE, 0, 0);
     var register =
         new Register(
             node, false, Optional.empty(), List.of(Check.of("n", "c", "c", Check.CRITICAL)));
@@ -263,7 +266,7 @@ class HealthSummaryTest {
   @Test
   void countsEachFailingCheckOfANodeForEachOfItsServices() {
     Store store = new Store();
-    Node node = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
+    Node node = new Node("", "n", "10.0.0.1", "", null, null, Locality.NONE, 0, 0);
     store.apply(
         IntStream.range(0, 200)
             .mapToObj(i ->

@@ -12,6 +12,7 @@ import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.MeshSettings;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Proxy;
@@ -75,7 +76,7 @@ class PreparedQueriesTest {
         .writes()
         .propose(
             new Register(
-                new Node("", "native", "10.0.0.1", "dc1", null, null, 0, 0),
+                new Node("", "native", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
                 false,
                 Optional.of(service.withMesh(new MeshSettings(true, Proxy.NONE))),
                 List.of()))
@@ -249,7 +250,7 @@ class PreparedQueriesTest {
         .writes()
         .propose(
             new Register(
-                new Node("", node, "10.0.0.1", "dc1", null, null, 0, 0),
+                new Node("", node, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
                 false,
                 Optional.of(service),
                 List.of(check)))

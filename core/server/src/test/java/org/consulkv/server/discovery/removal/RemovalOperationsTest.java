@@ -23,6 +23,7 @@ import org.consulkv.server.engine.operation.ProbePermissions;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -73,7 +74,7 @@ class RemovalOperationsTest {
                       0,
                       0))
               .toList();
-      var entry = new Node("", name, "10.0.0.1", "dc1", null, null, 0, 0);
+      var entry = new Node("", name, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
       var instance = Optional.of(Service.of(name, service, service, 80));
       node.server
           .writes()

@@ -12,6 +12,7 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Command;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class NestedRefreshTest {
   }
 
   private void register() {
-    var entry = new Node("", "n", "10.0.0.1", "dc1", null, null, 0, 0);
+    var entry = new Node("", "n", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     apply(
         new CatalogCommand.Register(
             entry,

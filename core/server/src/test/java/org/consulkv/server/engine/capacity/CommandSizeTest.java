@@ -11,6 +11,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.CheckHistory;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.store.CommandCodec;
@@ -18,7 +19,8 @@ import org.consulkv.state.store.Store;
 import org.junit.jupiter.api.Test;
 
 class CommandSizeTest {
-  private static final Node NODE = new Node("", "n", "10.0.0.1", "", null, null, 0, 0);
+  private static final Node NODE =
+      new Node("", "n", "10.0.0.1", "", null, null, Locality.NONE, 0, 0);
 
   private final Store store = new Store();
 

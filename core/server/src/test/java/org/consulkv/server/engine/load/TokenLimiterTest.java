@@ -38,6 +38,7 @@ import org.consulkv.state.acl.Token;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Binding;
@@ -114,7 +115,7 @@ class TokenLimiterTest {
 
   @Test
   void admitsTheSyncOfAnAgentWhenOtherRequestsHaveUsedTheRate() {
-    var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
+    var web = new Node("", "web", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     var register =
         new Register(web, false, Optional.of(Service.of("web", "s", "s", 80)), List.of());
     limit(noisy, 1);
@@ -128,7 +129,7 @@ class TokenLimiterTest {
 
   @Test
   void limitsTheSyncOfAnAgentToTheReserve() {
-    var web = new Node("", "web", "10.0.0.1", "dc1", null, null, 0, 0);
+    var web = new Node("", "web", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     limit(noisy, 1);
 
     long entries =
@@ -254,7 +255,7 @@ class TokenLimiterTest {
   ///
   /// @param checkTtl zero for a check that an agent probes
   private void putKey(Duration checkTtl) {
-    var entry = new Node("", "n", "10.0.0.1", "dc1", null, null, 0, 0);
+    var entry = new Node("", "n", "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     node.server.writes().propose(new Register(entry, false, Optional.empty(), List.of())).join();
     String type = checkTtl.isZero() ? "tcp" : "ttl";
     var own = new Binding.OwnCheck("n", type, "", Bytes.utf8("{}"), checkTtl, "critical");

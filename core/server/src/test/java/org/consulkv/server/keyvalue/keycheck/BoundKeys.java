@@ -11,6 +11,7 @@ import org.consulkv.state.Command;
 import org.consulkv.state.StateImage;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.health.KeyHealth;
 import org.consulkv.state.health.KeyHealthReader;
@@ -79,7 +80,7 @@ final class BoundKeys {
   }
 
   private void register(List<Check> checks) {
-    var entry = new Node("", NODE, "10.0.0.1", "dc1", null, null, 0, 0);
+    var entry = new Node("", NODE, "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0);
     propose(new CatalogCommand.Register(entry, false, Optional.empty(), checks));
   }
 

@@ -18,6 +18,7 @@ import org.consulkv.server.discovery.removal.RemovalBrake;
 import org.consulkv.server.discovery.removal.Removals;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.health.KeyFailure;
 import org.consulkv.state.kv.Binding;
@@ -132,7 +133,16 @@ class DelayedDeletionTest {
     report(Check.SERF_HEALTH, PASSING);
     for (String name : List.of("second", "third")) {
       var agent =
-          new Node("", name, "10.0.0.2", "dc1", null, Map.of("consul-network-segment", ""), 0, 0);
+          new Node(
+              "",
+              name,
+              "10.0.0.2",
+              "dc1",
+              null,
+              Map.of("consul-network-segment", ""),
+              Locality.NONE,
+              0,
+              0);
       keys.propose(new CatalogCommand.Register(agent, false, Optional.empty(), List.of()));
     }
     node.time.advance(ofHours(1));

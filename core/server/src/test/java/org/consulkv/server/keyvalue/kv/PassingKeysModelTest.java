@@ -34,6 +34,7 @@ import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.Check;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Binding.CheckRef;
@@ -273,7 +274,7 @@ class PassingKeysModelTest {
       Check check = Check.of(ref.node(), ref.id(), "name", status).withResult(status, output);
       propose(
           new CatalogCommand.Register(
-              new Node("", ref.node(), "10.0.0.1", "dc1", null, null, 0, 0),
+              new Node("", ref.node(), "10.0.0.1", "dc1", null, null, Locality.NONE, 0, 0),
               true,
               Optional.empty(),
               List.of(check)));

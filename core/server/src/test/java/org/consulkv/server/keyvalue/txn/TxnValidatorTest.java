@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Set;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
 import org.consulkv.state.kv.Key;
@@ -59,6 +60,6 @@ class TxnValidatorTest {
   }
 
   private static Node node(String id, String name) {
-    return new Node(id, name, "", "dc1", null, Map.of(), 0, 0);
+    return new Node(id, name, "", "dc1", null, Map.of(), Locality.NONE, 0, 0);
   }
 }

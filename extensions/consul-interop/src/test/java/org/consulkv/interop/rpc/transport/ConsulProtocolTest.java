@@ -66,7 +66,16 @@ class ConsulProtocolTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 4, 5, 7, 8})
   void refusesCallersWithoutACertificateWithVerifyIncoming(int first) throws Exception {
-    var tls = new RpcTls(SSLContext.getDefault(), true, true, null);
+    var tls =
+        new RpcTls(
+            SSLContext.getDefault(),
+            true,
+            true,
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            RpcTls.CallerPolicy.ALL_SERVERS);
     try (RpcServer server = start(Optional.of(tls), NO_API)) {
       assertRefused(send(server, first, CALL));
     }
