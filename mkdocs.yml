@@ -101,6 +101,7 @@ nav:
       - Migration in detail: reference/migration.md
   - Internals:
       - Architecture: internals/architecture.md
+      - Code map: internals/code-map.md
       - Recipes: internals/recipes.md
       - Testing: internals/testing.md
       - Gossip: internals/gossip.md
