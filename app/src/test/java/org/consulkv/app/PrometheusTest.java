@@ -92,6 +92,10 @@ class PrometheusTest {
     assertThat(queries).hasSizeGreaterThanOrEqualTo(dashboard.path("panels").size());
     queries.addAll(find("\\b(consul_\\w+)", queries + Files.readString(AlertRulesTest.RULES)));
     queries.add(documented("(histogram_quantile.*)") + " > 0");
+    // A server's refusal is an answer. Calls only fail when the servers are gone.
+    List<String> ofFailedCalls = new ArrayList<>(queries);
+    ofFailedCalls.removeIf(query -> !query.contains("consul_client_rpc_failed"));
+    ofFailedCalls.forEach(queries::remove);
     await(
         "data for these queries",
         () -> {
@@ -113,6 +117,14 @@ class PrometheusTest {
 
     cluster.stop(server);
     awaitAlerts("ConsulNoServerMetrics");
+    await(
+        "data for these queries",
+        () -> {
+          client.get("/v1/kv/a?token=root");
+          ofFailedCalls.removeIf(this::hasData);
+          return ofFailedCalls;
+        },
+        Collection::isEmpty);
   }
 
   private TestAgent start(String name, String role) throws IOException {
@@ -121,7 +133,7 @@ class PrometheusTest {
         snapshot_agent { snapshot { interval = "1h" } } connect { enabled = true }
         acl { tokens { dns = "root" } } consul_clients { enabled = true }
         """;
-    String ofClient = "acl { tokens { dns = \"unknown\" } }";
+
     return cluster.start(
         name,
         """
@@ -137,7 +149,7 @@ class PrometheusTest {
             .formatted(
                 folder,
                 role,
-                role.equals(TestCluster.SERVER) ? ofServer : ofClient,
+                role.equals(TestCluster.SERVER) ? ofServer : "",
                 documented("(?s)```hcl\n(telemetry.*?)```"),
                 name));
   }
@@ -191,7 +203,7 @@ class PrometheusTest {
     server.put("/v1/catalog/register?token=root", "{\"Node\":\"n\",\"Address\":\"10.0.0.9\"}");
     server.get("/v1/agent/connect/ca/leaf/web?token=root");
     server.dns("n.node.consul", "A");
-    client.dns("n.node.consul", "A"); // a failed call, because the token is unknown
+
     for (int i = 0; i < 10; i++) {
       client.get("/v1/kv/a?token=root");
     }
