@@ -72,8 +72,9 @@ public interface Extension extends AutoCloseable {
     return List.of();
   }
 
-  /// Stops the tasks, before the agent's own components stop. Also called if [#start] has failed,
-  /// or was not reached.
+  /// Stops the tasks, before the agent's own components stop. Also called if the [#start] of any
+  /// extension has failed. An earlier failure closes no extension, so the methods that are called
+  /// before [#start] must start nothing.
   @Override
   default void close() {}
 }

@@ -64,4 +64,28 @@ class MeshConfigTest {
   void refusesInvalidConfigurationEntries(String bootstrap, String why) {
     assertThatThrownBy(() -> entries(bootstrap)).hasMessageContaining(why);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          resolver | subsets { A_b {} } | Subset "A_b" is invalid
+          resolver | redirect { service = "b" } failover "*" { service = "c" } | cannot both be set
+          resolver | failover "*" { datacenters = [""] } | found empty datacenter
+          splitter | splits = [{ weight = 50 }, { weight = 50 service = "a" }] | more than once
+          router | routes match http { methods = ["get", "GET"] } | "GET" more than once
+          router | routes match http header { name = "h" } | Header[0] should only contain one
+          router | routes match http query_param { name="q" exact="a" regex="b" } | only contain one
+          """)
+  void refusesInvalidRoutingEntries(String kind, String fields, String message) {
+    assertThatThrownBy(() ->
+            load(
+                "config_entries { bootstrap = [{ name = \"a\" kind = \"service-"
+                    + kind
+                    + "\" "
+                    + fields
+                    + " }] }"))
+        .hasMessageContaining(message);
+  }
 }

@@ -47,6 +47,12 @@ public record ConnectConfig(
     return (explicit && !dev) || !ca.equals(Fields.NONE) || !caEncryption.keys().isEmpty();
   }
 
+  /// Omits `ca`, which may contain a private key.
+  @Override
+  public String toString() {
+    return "ConnectConfig[enabled=" + enabled + "]";
+  }
+
   private static Fields ca(ConfigValues values) {
     Object given = values.any("connect.ca_config");
     if (given == null) {

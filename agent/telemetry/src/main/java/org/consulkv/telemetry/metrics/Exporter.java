@@ -33,8 +33,11 @@ import org.slf4j.LoggerFactory;
 class Exporter {
   private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
 
-  /// For a series that is filtered, or that the registry has refused.
+  /// For a series that is filtered.
   private static final Copy NONE = new Copy(_ -> {}, List.of());
+
+  /// For a series that the registry has refused. It is kept, so that the warning is logged once.
+  private static final Copy REFUSED = new Copy(_ -> {}, List.of());
 
   final MeterRegistry registry;
   final AgentMetrics source;
@@ -54,14 +57,14 @@ class Exporter {
     (known == null ? copies.computeIfAbsent(series, this::copy) : known).recorder.accept(value);
   }
 
-  /// Removes the meters of all other series. Series without meters are examined again at their next
+  /// Removes the meters of all other series. Filtered series are examined again at their next
   /// value, because a reload can change the filters.
   final void retain(Predicate<SeriesName> wanted) {
     for (SeriesName series : copies.keySet()) {
       copies.computeIfPresent(
           series,
           (_, copy) -> {
-            if (!copy.meters.isEmpty() && wanted.test(series)) {
+            if (!copy.equals(NONE) && wanted.test(series)) {
               return copy;
             }
             copy.meters.forEach(registry::remove);
@@ -81,7 +84,7 @@ class Exporter {
       return source.passes(series) ? register(series) : NONE;
     } catch (RuntimeException e) {
       LOG.atWarn().addKeyValue("metric", series.name()).setCause(e).log("cannot export a metric");
-      return NONE;
+      return REFUSED;
     }
   }
 
