@@ -122,6 +122,7 @@ class PublicApiTest {
     assertThat(change(before, after)).isEmpty();
   }
 
+  /// The exception is the registry in which an embedded agent records its metrics.
   @Test
   void signaturesUseOnlyTheApiAndTheJdk() {
     assertThat(
@@ -129,7 +130,9 @@ class PublicApiTest {
                 .filter(PublicApiTest::isApi)
                 .flatMap(PublicApiTest::exposedTypes)
                 .map(JavaClass::getBaseComponentType)
-                .filter(type -> !type.isPrimitive() && !type.getName().matches("javax?\\..*")))
+                .filter(type -> !type.isPrimitive() && !type.getName().matches("javax?\\..*"))
+                .filter(
+                    type -> !type.getName().equals("io.micrometer.core.instrument.MeterRegistry")))
         .isNotEmpty()
         .allMatch(PublicApiTest::isApi);
   }

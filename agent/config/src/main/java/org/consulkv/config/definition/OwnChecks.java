@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
-import org.consulkv.checks.definition.Probe.Type;
+import org.consulkv.checks.definition.Probe;
 import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.json.JsonObject;
@@ -22,7 +22,8 @@ import org.consulkv.state.kv.Binding.OwnCheck;
 /// Converts between the definition of a check and the form in which a key stores its own check.
 public final class OwnChecks {
   /// The types that execute nothing on the agent's machine and read nothing of its state.
-  private static final Set<Type> TYPES = Set.of(Type.HTTP, Type.TCP, Type.GRPC, Type.TTL);
+  private static final Set<Probe.Type> TYPES =
+      Set.of(Probe.Type.HTTP, Probe.Type.TCP, Probe.Type.GRPC, Probe.Type.TTL);
 
   private static final int MAX_DEFINITION_BYTES = 8192;
   private static final Duration MAX_DURATION = Duration.ofDays(3650);
@@ -77,7 +78,7 @@ public final class OwnChecks {
         definition.type().text(),
         target(definition),
         Bytes.owning(CANONICAL.bytes(definition)),
-        definition.type() == Type.TTL ? definition.ttl() : Duration.ZERO,
+        definition.type() == Probe.Type.TTL ? definition.ttl() : Duration.ZERO,
         definition.initialStatus().text(),
         definition.gracePeriod());
   }
@@ -103,6 +104,8 @@ public final class OwnChecks {
   /// The target is shown to more callers than the definition, so it has no password.
   public static String target(CheckDefinition definition) {
     String target = definition.probe().target();
-    return definition.type() == Type.HTTP ? USER_INFO.matcher(target).replaceFirst("") : target;
+    return definition.type() == Probe.Type.HTTP
+        ? USER_INFO.matcher(target).replaceFirst("")
+        : target;
   }
 }

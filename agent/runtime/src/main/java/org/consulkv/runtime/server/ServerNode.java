@@ -58,8 +58,6 @@ import org.consulkv.telemetry.server.LeaderContactMetrics;
 import org.consulkv.telemetry.server.RpcMetrics;
 import org.consulkv.telemetry.server.ServerMetrics;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The store, the log and the server of this agent, started and stopped together.
 ///
@@ -81,8 +79,6 @@ public record ServerNode(
     LeaderContactMetrics leaderContact,
     GracefulShutdown shutdown)
     implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger("agent");
-
   /// The tasks that start when the log is open.
   record LogTasks(Optional<ClusterBootstrap> bootstrap, Optional<ServerMetadataFile> metadata) {}
 

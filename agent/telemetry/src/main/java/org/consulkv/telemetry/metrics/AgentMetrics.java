@@ -200,7 +200,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   /// A round that was waiting for the lock during [#close] finds no exporters.
   private synchronized void export() {
     exportCounters();
-    if (exports++ % INTERVAL.dividedBy(EXPORT_INTERVAL) == 0) {
+    if (exports++ % (INTERVAL.toNanos() / EXPORT_INTERVAL.toNanos()) == 0) {
       Map<SeriesName, Double> values = readGauges();
       values.forEach(this::exportValue);
       for (Exporter exporter : exporters) {

@@ -46,15 +46,11 @@ import org.consulkv.state.restore.UploadTable;
 import org.consulkv.state.store.Store;
 import org.consulkv.state.store.Tables;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Saves the state to a snapshot archive, and restores it from one.
 ///
 /// Threading: thread-safe. The methods block, so the operations call them on [#THREADS].
 public final class SnapshotOperations {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotOperations.class);
-
   /// Saving and restoring compute for seconds, and a virtual thread would keep its carrier from
   /// other requests.
   public static final Executor THREADS = WorkerThreads.of("snapshot-archive", 8);
