@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consulkv.app.FakeKubelet.Pod;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.Programs;
 import org.consulkv.testkit.tier.ProgramTier;
@@ -231,10 +232,7 @@ class KubernetesManifestsTest {
         Main.cli()
             .run(
                 List.of(line.split(" ", -1)),
-                environment,
-                new ByteArrayInputStream(new byte[0]),
-                out,
-                out);
+                new Terminal(environment, new ByteArrayInputStream(new byte[0]), out, out));
     return (status == 0 ? "" : status + " ") + out.toString(UTF_8).strip();
   }
 

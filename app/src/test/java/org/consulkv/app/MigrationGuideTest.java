@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,10 +96,11 @@ class MigrationGuideTest {
         Main.cli()
             .run(
                 words.subList(1, words.size()),
-                Map.of("CONSUL_HTTP_TOKEN", TOKEN, "CONSUL_FROM_TOKEN", TOKEN),
-                new ByteArrayInputStream("switch\n".getBytes(UTF_8)),
-                out,
-                err);
+                new Terminal(
+                    Map.of("CONSUL_HTTP_TOKEN", TOKEN, "CONSUL_FROM_TOKEN", TOKEN),
+                    new ByteArrayInputStream("switch\n".getBytes(UTF_8)),
+                    out,
+                    err));
     assertThat(status).as("%s%n%s%s", line, out.toString(UTF_8), err.toString(UTF_8)).isZero();
     if (parts.length == 2) {
       Files.write(folder.resolve(parts[1]), out.toByteArray());

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.machine.RealConsul;
@@ -128,7 +129,10 @@ class MigrationTest {
                     .replace("=10s", "=50ms"))
             .toList();
     return Main.cli()
-        .run(words, Map.of("CONSUL_HTTP_TOKEN", token, "CONSUL_FROM_TOKEN", TOKEN), in, out, out);
+        .run(
+            words,
+            new Terminal(
+                Map.of("CONSUL_HTTP_TOKEN", token, "CONSUL_FROM_TOKEN", TOKEN), in, out, out));
   }
 
   private String documented(String ending, int from, int port) throws IOException {

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.oidc.FakeOidcProvider;
@@ -215,10 +216,11 @@ class SecretsTest {
         .run(
             List.of(
                 "debug", "-duration=10s", "-interval=5s", "-output=" + folder.resolve("out/debug")),
-            Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + agent.http(), "CONSUL_HTTP_TOKEN", ROOT),
-            InputStream.nullInputStream(),
-            OutputStream.nullOutputStream(),
-            OutputStream.nullOutputStream());
+            new Terminal(
+                Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + agent.http(), "CONSUL_HTTP_TOKEN", ROOT),
+                InputStream.nullInputStream(),
+                OutputStream.nullOutputStream(),
+                OutputStream.nullOutputStream()));
   }
 
   private void logIn(AgentProcess agent) throws IOException {

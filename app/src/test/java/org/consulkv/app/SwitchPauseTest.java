@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
@@ -126,10 +127,11 @@ class SwitchPauseTest {
         Main.cli()
             .run(
                 List.of("migrate", "switch", "-timeout=60s", from, flag),
-                Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + ours.port, "PATH", "/usr/bin:/bin"),
-                new ByteArrayInputStream(new byte[0]),
-                out,
-                out);
+                new Terminal(
+                    Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + ours.port, "PATH", "/usr/bin:/bin"),
+                    new ByteArrayInputStream(new byte[0]),
+                    out,
+                    out));
     return status + " " + out.toString(UTF_8);
   }
 }

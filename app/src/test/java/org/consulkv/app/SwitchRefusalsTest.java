@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
@@ -105,10 +106,11 @@ class SwitchRefusalsTest {
             Main.cli()
                 .run(
                     List.of("migrate", "switch", from, "-timeout=60s"),
-                    Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + server.port),
-                    new ByteArrayInputStream(new byte[0]),
-                    out,
-                    out),
+                    new Terminal(
+                        Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + server.port),
+                        new ByteArrayInputStream(new byte[0]),
+                        out,
+                        out)),
         Thread::startVirtualThread);
   }
 

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterEach;
@@ -298,7 +299,9 @@ class SwitchTest {
             "/usr/bin:/bin");
     int status =
         Main.cli()
-            .run(List.of(words), environment, new ByteArrayInputStream(new byte[0]), out, out);
+            .run(
+                List.of(words),
+                new Terminal(environment, new ByteArrayInputStream(new byte[0]), out, out));
     return status + " " + out.toString(UTF_8);
   }
 }

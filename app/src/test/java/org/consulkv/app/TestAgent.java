@@ -21,6 +21,7 @@ import javax.naming.directory.InitialDirContext;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigInput;
 import org.consulkv.config.ConfigLoader;
@@ -220,10 +221,11 @@ final class TestAgent implements AutoCloseable {
         Main.cli()
             .run(
                 line,
-                Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + port),
-                new ByteArrayInputStream(new byte[0]),
-                out,
-                out);
+                new Terminal(
+                    Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + port),
+                    new ByteArrayInputStream(new byte[0]),
+                    out,
+                    out));
     return (status == 0 ? "" : status + " ") + out.toString(UTF_8);
   }
 

@@ -1,10 +1,7 @@
 package org.consulkv.cli;
 
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ExitCode;
@@ -23,20 +20,9 @@ public final class Cli {
     this.commands = new CommandTable(version, agent, extensions);
   }
 
-  /// Runs one command line.
+  /// Runs one command line, and returns its exit status.
   ///
   /// @param args without the program's name
-  /// @return the exit status
-  public int run(
-      List<String> args,
-      Map<String, String> environment,
-      InputStream in,
-      OutputStream out,
-      OutputStream err) {
-    return run(args, new Terminal(environment, in, out, err));
-  }
-
-  /// Runs one command line, and returns its exit status.
   public int run(List<String> args, Terminal terminal) {
     try {
       return dispatch(args, terminal);

@@ -24,7 +24,7 @@ public record OtlpConfig(String endpoint, Map<String, String> headers, Duration 
     values.require(
         config.endpoint.isEmpty() || isUrl(config.endpoint),
         "telemetry.otlp_endpoint",
-        "must be a URL such as http://localhost:4318/v1/metrics, without credentials or a query");
+        "must be a URL such as http://host:4318/v1/metrics, with no user, query or _ in its host");
     config.headers.forEach((name, value) ->
         values.require(
             name.matches("[\\w.-]+") && value.matches("[ -~]*"),

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.checks.schedule.AliasSource.Aliased;
 import org.consulkv.ports.RandomSource;
@@ -50,7 +49,7 @@ final class CatalogAliasWatch {
               changed.accept(
                   found
                       .value()
-                      .map(checks -> checks.stream().map(CatalogAliasWatch::aliased).toList()));
+                      .map(checks -> checks.stream().map(LocalAliasSource::aliased).toList()));
               return new WatchLoop.Next(found.index(), Duration.ZERO);
             });
     task.on(Thread::startVirtualThread)
@@ -63,14 +62,6 @@ final class CatalogAliasWatch {
         })
         .start();
     return task::close;
-  }
-
-  private static Aliased aliased(Check check) {
-    return new Aliased(
-        check.id(),
-        check.name(),
-        CheckStatus.of(check.status()).orElse(CheckStatus.CRITICAL),
-        check.output());
   }
 
   private static void warn(String node, Throwable cause) {

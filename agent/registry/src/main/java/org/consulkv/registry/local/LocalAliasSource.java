@@ -199,7 +199,7 @@ public final class LocalAliasSource implements AliasSource {
     }
   }
 
-  private static Aliased aliased(Check check) {
+  static Aliased aliased(Check check) {
     return new Aliased(
         check.id(),
         check.name(),

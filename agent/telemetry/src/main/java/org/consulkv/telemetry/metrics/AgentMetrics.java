@@ -57,7 +57,7 @@ public final class AgentMetrics implements Metrics, AutoCloseable {
   private volatile TelemetryConfig config;
   private final String hostname;
   final Clock clock;
-  private final Timers timers;
+  final Timers timers;
 
   /// The counters and samples.
   private final ConcurrentMap<SeriesName, Series> recorded = new ConcurrentHashMap<>();

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.statsd.StatsdLineBuilder;
 import io.micrometer.statsd.StatsdMeterRegistry;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.HostPort;
 import org.consulkv.config.telemetry.StatsdConfig;
-import org.consulkv.state.restore.RestoreCommand.Copy;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends metrics to StatsD, Statsite or DogStatsD. Micrometer packs the lines, connects and
 /// reconnects, and drops packets while the collector is slow. The text of the lines is ours,
@@ -35,6 +37,8 @@ final class StatsdExporter extends Exporter {
   /// text on the thread that records it.
   static final int UNSAMPLED_PER_SECOND = 256;
 
+  private static final Logger LOG = LoggerFactory.getLogger(StatsdExporter.class);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final long SECOND_NANOS = 1_000_000_000;
 
   /// The tag that holds the text after the value.
@@ -70,6 +74,18 @@ final class StatsdExporter extends Exporter {
         StatsdMeterRegistry.builder(settings::get).lineBuilder((id, _) -> new Line(id)).build();
     // A line that does not fit into a packet would fail the connection.
     registry.config().meterFilter(MeterFilter.deny(id -> new Line(id).isTooLong()));
+    // Micrometer retries a connection without a word, and polls gauges only once it has one.
+    var polls = new AtomicLong();
+    registry.gauge("connected", polls, it -> it.incrementAndGet() * Double.NaN);
+    source.timers.after(
+        CONNECT_TIMEOUT,
+        () -> {
+          if (polls.get() == 0 && !registry.isClosed()) {
+            LOG.atWarn()
+                .addKeyValue("address", address)
+                .log("cannot connect to a metrics collector");
+          }
+        });
     return new StatsdExporter(registry, source, commonTags);
   }
 

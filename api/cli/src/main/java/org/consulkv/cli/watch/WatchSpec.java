@@ -19,9 +19,4 @@ public record WatchSpec(
   public WatchSpec {
     tags = List.copyOf(tags);
   }
-
-  /// Returns a watch of one key.
-  public static WatchSpec key(String key) {
-    return new WatchSpec("key", key, "", "", "", List.of(), false, "", "", "");
-  }
 }

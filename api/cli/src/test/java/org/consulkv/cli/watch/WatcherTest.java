@@ -131,7 +131,7 @@ class WatcherTest {
           left[0]--;
           return left[0] > 0;
         };
-    watch(WatchSpec.key("w"), handler);
+    watch(new WatchSpec("key", "w", "", "", "", List.of(), false, "", "", ""), handler);
   }
 
   private void watch(WatchSpec spec, WatchHandler handler) throws InterruptedException {
