@@ -1,5 +1,7 @@
 package org.consulkv.embedded;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,6 +44,7 @@ import org.consulkv.runtime.Extension;
 import org.consulkv.runtime.RunningAgent;
 import org.consulkv.server.Server;
 import org.consulkv.server.discovery.catalog.SyncReads;
+import org.consulkv.server.engine.error.UnusableStateException;
 import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.catalog.Check;
@@ -168,18 +171,19 @@ public final class EmbeddedAgent implements AutoCloseable {
           if (agent.ended().isDone()) {
             throw new IllegalStateException("the agent stopped during its start; see its log");
           }
-          return server().leader().isPresent()
-              && server()
-                  .gateway()
-                  .read(Envelope.ofSystem(), new SyncReads.View(name), QueryOptions.STALE)
-                  .join()
-                  .value()
-                  .checks()
-                  .stream()
-                  .anyMatch(check -> check.id().equals(Check.SERF_HEALTH));
+          return server().leader().isPresent() && isRegistered(name);
         });
     agent.syncCatalog();
     awaitCatalogSync();
+  }
+
+  /// A follower can know its leader before it has the cluster's data, and refuses reads until then.
+  private boolean isRegistered(String node) {
+    var read = new SyncReads.View(node);
+    var view = server().gateway().read(Envelope.ofSystem(), read, QueryOptions.STALE);
+    var checks = view.thenApply(it -> it.value().checks());
+    return UnusableStateException.orElse(checks, () -> completedFuture(List.of())).join().stream()
+        .anyMatch(check -> check.id().equals(Check.SERF_HEALTH));
   }
 
   void awaitCatalogSync() {
