@@ -220,7 +220,7 @@ public record Takeover(
 
   private ServerState retireSelf() {
     requirePaused();
-    var _ = cluster.leave().whenComplete((_, _) -> agent.ended().complete(0));
+    AsyncErrors.whenDone(cluster.leave(), (_, _) -> agent.ended().complete(0));
     return state();
   }
 
