@@ -64,8 +64,7 @@ final class PrometheusText {
     return labels;
   }
 
-  /// Writes no exponent, which some collectors of StatsD refuse, and which nobody expects in a
-  /// label.
+  /// Formats without an exponent, which some StatsD collectors refuse.
   static String decimal(double number) {
     return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
   }

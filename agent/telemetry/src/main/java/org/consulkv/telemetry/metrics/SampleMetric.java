@@ -39,8 +39,8 @@ public enum SampleMetric implements Metric {
   CATALOG_REGISTER(
       "catalog.register", "ms", "Time from proposing a registration in the catalog to its result."),
   DNS_DOMAIN_QUERY(
-      "dns.domain_query", "ms", "Time to answer a DNS question of another type than PTR.", "node"),
-  DNS_PTR_QUERY("dns.ptr_query", "ms", "Time to answer a DNS question of the type PTR.", "node"),
+      "dns.domain_query", "ms", "Time to answer a DNS query of another type than PTR.", "node"),
+  DNS_PTR_QUERY("dns.ptr_query", "ms", "Time to answer a DNS query of the type PTR.", "node"),
   FSM_AUTOPILOT("fsm.autopilot", "ms", "Time to apply a change of autopilot's configuration."),
   FSM_COORDINATE_BATCH_UPDATE(
       "fsm.coordinate.batch-update", "ms", "Time to apply a batch of network coordinates."),
