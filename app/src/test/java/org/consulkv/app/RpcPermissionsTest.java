@@ -110,6 +110,7 @@ class RpcPermissionsTest {
             verify_incoming = true verify_outgoing = true verify_server_hostname = true
             """
                 .formatted(folder, GOSSIP_KEY));
+    assertThat(secured.agent.put("/v1/kv/beating?check-ttl=1h&token=root", "")).startsWith("200");
     Await.until(() -> send("api", http(SecuredServer.MANAGEMENT)).contains("protected"));
   }
 

@@ -21,6 +21,7 @@ import org.consulkv.cli.catalog.CatalogServices;
 import org.consulkv.cli.catalog.Maint;
 import org.consulkv.cli.catalog.ServicesDeregister;
 import org.consulkv.cli.catalog.ServicesRegister;
+import org.consulkv.cli.catalog.ServicesRun;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.completion.CompletionCommands;
@@ -145,6 +146,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "operator top" -> new Top();
       case "operator usage instances" -> new UsageInstances();
       case "rtt" -> new Rtt();
+      case "services run" -> new ServicesRun();
       case "services deregister" -> new ServicesDeregister(agent.hclReader());
       case "services register" -> new ServicesRegister(agent.hclReader());
       case "tls ca create" -> new TlsCaCreate();

@@ -101,6 +101,7 @@ final class CommandTable {
           "secure init",
           "services deregister",
           "services register",
+          "services run",
           "snapshot decode",
           "snapshot inspect",
           "snapshot restore",

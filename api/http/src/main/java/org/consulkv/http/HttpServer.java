@@ -58,6 +58,7 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.session.SessionRoutes;
 import org.consulkv.http.snapshot.SnapshotRoutes;
 import org.consulkv.http.status.StatusRoutes;
+import org.consulkv.http.stream.Presences;
 import org.consulkv.http.txn.TxnRoutes;
 import org.consulkv.http.ui.BrowsingRoutes;
 import org.consulkv.http.ui.UiRoutes;
@@ -245,7 +246,11 @@ public final class HttpServer implements AutoCloseable {
 
   private static LazyRoutes routes(
       Agent agent, ApiConfig config, ReadHandler reading, Executor mayBlock) {
-    var kv = new KvRoutes(reading, agent.server().map(Server::clock).orElseGet(SystemClock::new));
+    var kv =
+        new KvRoutes(
+            reading,
+            agent.cluster(),
+            agent.server().map(Server::clock).orElseGet(SystemClock::new));
     Supplier<Routes> kvAndStatus =
         () -> {
           Routes routes = new Routes();
@@ -325,7 +330,8 @@ public final class HttpServer implements AutoCloseable {
     new ServiceRoutes(
             agent.local(), agent.registrations(), config.datacenter(), waits, changes, filters)
         .addTo(routes);
-    new CheckRoutes(agent.local(), agent.registrations(), changes, filters).addTo(routes);
+    new CheckRoutes(agent.local(), agent.registrations(), changes, filters, new Presences())
+        .addTo(routes);
     new LocalHealthRoutes(agent.local(), config.datacenter()).addTo(routes);
     new MembershipRoutes(agent, mayBlock).addTo(routes);
   }

@@ -9,6 +9,7 @@ import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.result.OutputBuffer;
+import org.consulkv.ports.PresenceOutput;
 import org.jspecify.annotations.Nullable;
 
 /// Mirrors the worst status of other checks, whenever one of them changes.
@@ -71,7 +72,11 @@ public final class AliasCheck implements RunningCheck {
     }
     CheckResult result = checks.map(this::worst).orElseGet(this::missing);
     // The output quotes that of the target, so it would grow without end in a cycle of aliases.
-    reporter.report(check, result.status(), OutputBuffer.head(result.output(), outputLimit));
+    String output = result.output();
+    reporter.report(
+        check,
+        result.status(),
+        PresenceOutput.matches(output) ? output : OutputBuffer.head(output, outputLimit));
   }
 
   private CheckResult missing() {
@@ -87,9 +92,16 @@ public final class AliasCheck implements RunningCheck {
       return CheckResult.passing("No checks found.");
     }
     AliasSource.Aliased worst =
-        checks.stream().max(Comparator.comparing(AliasSource.Aliased::status)).orElseThrow();
+        checks.stream()
+            .max(
+                Comparator.comparing(AliasSource.Aliased::status)
+                    .thenComparing(it -> !PresenceOutput.matches(it.output())))
+            .orElseThrow();
     if (worst.status() == CheckStatus.PASSING) {
       return CheckResult.passing("All checks passing.");
+    }
+    if (PresenceOutput.matches(worst.output())) {
+      return new CheckResult(worst.status(), worst.output()); // so that it ends no session either
     }
     String name =
         Quoting.abbreviate(worst.name().isEmpty() ? worst.id() : worst.name(), outputLimit);

@@ -6,6 +6,7 @@ import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.PresenceOutput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,7 @@ public final class ResultReporter {
     if (lastStatuses.put(FoldedName.of(check.id()), status) != status) {
       log(check.id(), status);
     }
-    listener.report(check, status, discardOutput ? "" : output);
+    listener.report(check, status, discardOutput && !PresenceOutput.matches(output) ? "" : output);
   }
 
   void reportInGracePeriod(CheckDefinition check, String output) {

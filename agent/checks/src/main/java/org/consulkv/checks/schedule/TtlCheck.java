@@ -9,6 +9,7 @@ import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckResult;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.result.OutputBuffer;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public final class TtlCheck implements RunningCheck {
   private final Queue<CheckResult> unreported = new ArrayDeque<>();
   private boolean reporting;
   private boolean stopped;
+  private boolean critical;
   private String lastOutput = "";
   private long period; // incremented whenever the TTL restarts
   private Timers.@Nullable Scheduled expiry;
@@ -65,13 +67,20 @@ public final class TtlCheck implements RunningCheck {
 
   /// Updates the status. When this returns, the result was reported or another thread is reporting
   /// it.
+  ///
+  /// The [loss of presence][PresenceOutput] does not restart the TTL, and does not hide an earlier
+  /// failure.
   public void heartbeat(CheckStatus status, String output) {
     String cut = OutputBuffer.head(output, outputLimit);
     synchronized (lock) {
-      grace.end();
-      lastOutput = cut;
-      addResult(new CheckResult(status, cut));
-      restartTtl();
+      if (status != CheckStatus.CRITICAL || !PresenceOutput.matches(output)) {
+        grace.end();
+        lastOutput = cut;
+        addResult(new CheckResult(status, cut));
+        restartTtl();
+      } else if (!critical) {
+        addResult(CheckResult.critical(output));
+      }
     }
     reportStatus();
   }
@@ -104,6 +113,7 @@ public final class TtlCheck implements RunningCheck {
 
   private void addResult(CheckResult result) {
     if (!stopped) {
+      critical = result.status() == CheckStatus.CRITICAL;
       unreported.add(result);
     }
   }

@@ -19,6 +19,7 @@ import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.CheckListener;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.registry.local.CatalogItem.OfCheck;
 import org.consulkv.registry.local.CatalogItem.OfNode;
 import org.consulkv.registry.local.CatalogItem.OfService;
@@ -302,12 +303,14 @@ public final class LocalState implements CheckListener {
       checks.put(id, check);
       updateCriticalSince(check);
       serviceId = check.serviceId();
-      // Servers delete no key because of a check in its grace period, so they must know of it.
-      boolean sameGrace = GraceOutput.matches(old.check().output()) == GraceOutput.matches(output);
+      // These outputs limit what a failure does, so the servers must know of them.
+      boolean sameEffect =
+          GraceOutput.matches(old.check().output()) == GraceOutput.matches(output)
+              && PresenceOutput.matches(old.check().output()) == PresenceOutput.matches(output);
       // A check starts as critical without output, so its first failure is no change of status.
       boolean firstReason = old.check().output().isEmpty() && !newStatus.equals(Check.PASSING);
       deferred =
-          sameStatus && sameGrace && !firstReason && deferrals.defer(id, () -> outputDue(id));
+          sameStatus && sameEffect && !firstReason && deferrals.defer(id, () -> outputDue(id));
       if (!deferred) {
         deferrals.cancel(id);
         unsynced.add(new OfCheck(id));
@@ -330,7 +333,8 @@ public final class LocalState implements CheckListener {
   }
 
   private void updateCriticalSince(LocalCheck check) {
-    if (check.check().status().equals(CheckStatus.CRITICAL.text())) {
+    if (check.check().status().equals(CheckStatus.CRITICAL.text())
+        && !PresenceOutput.matches(check.check().output())) {
       criticalSinceNanos.putIfAbsent(check.id(), clock.nanos());
     } else {
       criticalSinceNanos.remove(check.id());

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.text.FoldedName;
 import org.consulkv.checks.CheckRunners;
@@ -56,6 +57,7 @@ public final class Registrations {
   private SidecarPorts sidecarPorts = SidecarPorts.DEFAULT;
   private ProxyDefaults defaults = ProxyDefaults.NONE;
   private Runnable onProxy = () -> {};
+  private volatile Consumer<String> onCheckRemoved = _ -> {};
 
   /// The registrations that an earlier process saved; only set while they are being restored.
   private SavedState savedState = SavedState.NONE;
@@ -188,6 +190,11 @@ public final class Registrations {
     }
   }
 
+  /// @param listener receives the id of each check that is deregistered, and must not block
+  public void onCheckRemoved(Consumer<String> listener) {
+    onCheckRemoved = listener;
+  }
+
   /// Applies the cluster's current defaults to all proxies.
   public synchronized void defaults(ProxyDefaults newer) {
     defaults = newer;
@@ -277,6 +284,7 @@ public final class Registrations {
 
   private void stop(String checkId) {
     runners.stop(checkId);
+    onCheckRemoved.accept(checkId);
     if (files != null && heartbeats != null) {
       heartbeats.forget(checkId);
       files.removeCheck(checkId);

@@ -1,5 +1,6 @@
 package org.consulkv.cli.kv;
 
+import java.time.Duration;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
@@ -7,15 +8,23 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InterruptExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.process.Presence;
 
 /// `consul kv heartbeat`.
 public final class KvHeartbeat extends ClientCommand {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private final Flag status =
       flags.string("status", "STATUS", "One of passing, warning and critical").byDefault("passing");
   private final Flag note = flags.string("note", "TEXT", "Output of the check");
+  private final Flag every =
+      flags.declare(
+          "every", FlagKind.DURATION, "0s", "Keeps running, and repeats the heartbeat this often");
 
   public KvHeartbeat() {
     super(RequestScope.NAMESPACE);
@@ -29,8 +38,12 @@ public final class KvHeartbeat extends ClientCommand {
         """
         A key that was written with -check-ttl becomes critical unless it gets a
         heartbeat within that time. You can send it through any agent.
+
+        With -every, the command also holds a presence request open: the key becomes
+        critical as soon as the command ends or is killed.
         """,
         "consul kv heartbeat workers/a",
+        "consul kv heartbeat -every=5s workers/a",
         "consul kv heartbeat -status=warning -note='queue is long' workers/a");
   }
 
@@ -42,10 +55,25 @@ public final class KvHeartbeat extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
+    Duration interval = every.duration();
+    if (every.isSet() && interval.toSeconds() < 1) {
+      return terminal.fail("-every must be at least 1s");
+    }
+    request(client, key).sendOk().close();
+    terminal.print("Success! Heartbeat sent for: " + key);
+    if (every.isSet()) {
+      Runnable heartbeat = () -> request(client.withTimeout(TIMEOUT), key).sendOk().close();
+      try (var _ = InterruptExitCode.exitsWith(ExitCode.OK);
+          var presence = new Presence(heartbeat, () -> request(client, key), interval, terminal)) {
+        presence.run();
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private Request request(Client client, String key) {
     Request request =
         client.put("/v1/kv-heartbeat/" + PercentEncoding.key(key)).param("status", status.text());
-    (note.isSet() ? request.param("note", note.text()) : request).sendOk().close();
-    terminal.print("Success! Heartbeat sent for: " + key);
-    return ExitCode.OK;
+    return note.isSet() ? request.param("note", note.text()) : request;
   }
 }

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consulkv.cli.process.ChildProcess;
 
 /// The time for which no other client can start to use a lock. A session can end at any moment
 /// without its owner's knowledge, but its keys then stay blocked for the lock delay. So the lease

@@ -3,7 +3,9 @@ package org.consulkv.cli.lock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -11,6 +13,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.process.ChildProcess;
 import org.consulkv.cli.watch.RetryDelay;
 
 /// Acquires a lock, runs the program, and releases the lock.
@@ -142,8 +145,9 @@ final class LockRun {
   private int runChild(LockContender contender, InterruptHandler interruptHandler)
       throws InterruptedException {
     logVerbose("Starting handler");
-    try (ChildProcess child =
-        ChildProcess.start(plan.command(), terminal.environment(), plan.passInput())) {
+    Map<String, String> environment = new HashMap<>(terminal.environment());
+    environment.put("CONSUL_LOCK_HELD", "true");
+    try (ChildProcess child = ChildProcess.start(plan.command(), environment, plan.passInput())) {
       startDaemon("monitor", () -> monitor(contender));
       return supervise(child, interruptHandler);
     } catch (IOException e) {

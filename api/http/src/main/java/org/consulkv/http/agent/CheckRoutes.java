@@ -1,7 +1,10 @@
 package org.consulkv.http.agent;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.text.FoldedName;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
@@ -13,6 +16,8 @@ import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.http.stream.Presences;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.registry.local.LocalCheck;
 import org.consulkv.registry.local.LocalPermissions;
 import org.consulkv.registry.local.LocalState;
@@ -37,14 +42,21 @@ public final class CheckRoutes {
   private final Registrations registrations;
   private final LocalChanges changes;
   private final LocalFilters filters;
+  private final Presences presences;
 
   public CheckRoutes(
-      LocalState state, Registrations registrations, LocalChanges changes, LocalFilters filters) {
+      LocalState state,
+      Registrations registrations,
+      LocalChanges changes,
+      LocalFilters filters,
+      Presences presences) {
     this.state = state;
     permissions = new LocalPermissions(state);
     this.registrations = registrations;
     this.changes = changes;
     this.filters = filters;
+    this.presences = presences;
+    registrations.onCheckRemoved(id -> presences.checkRemoved(FoldedName.of(id)));
   }
 
   public void addTo(Routes routes) {
@@ -70,7 +82,7 @@ public final class CheckRoutes {
                     Guard.DECIDED_BY_ENDPOINT,
                     request -> report(request, CheckStatus.PASSING))
                 .describe("passCheck", "Set a TTL check to passing")
-                .takes(Parameter.NOTE),
+                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT),
             routes
                 .at("/v1/agent/check/warn/{id}")
                 .on(
@@ -78,7 +90,7 @@ public final class CheckRoutes {
                     Guard.DECIDED_BY_ENDPOINT,
                     request -> report(request, CheckStatus.WARNING))
                 .describe("warnCheck", "Set a TTL check to warning")
-                .takes(Parameter.NOTE),
+                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT),
             routes
                 .at("/v1/agent/check/fail/{id}")
                 .on(
@@ -86,11 +98,12 @@ public final class CheckRoutes {
                     Guard.DECIDED_BY_ENDPOINT,
                     request -> report(request, CheckStatus.CRITICAL))
                 .describe("failCheck", "Set a TTL check to critical")
-                .takes(Parameter.NOTE),
+                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT),
             routes
                 .at("/v1/agent/check/update/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
                 .describe("updateCheck", "Set the status and output of a TTL check")
+                .takes(Parameter.PRESENCE, Parameter.WAIT)
                 .documentsBody(ApiType.CHECK_UPDATE))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
@@ -178,16 +191,47 @@ public final class CheckRoutes {
 
   private void heartbeat(ApiRequest request, CheckStatus status, String output) {
     String id = request.restText();
-    Check before = existing(id);
-    request.caller().require(permissions.toChange(before));
+    if (Presences.isRequestedBy(request)) {
+      authorize(request, id);
+      presences.open(
+          request,
+          FoldedName.of(id),
+          () -> heartbeat(request, id, status, output),
+          () -> reportLoss(request, id));
+    } else {
+      request.follow(heartbeat(request, id, status, output), _ -> request.ok());
+    }
+  }
+
+  /// Completes when a new status is in the catalog, as [LocalChanges#synced].
+  private CompletableFuture<?> heartbeat(
+      ApiRequest request, String id, CheckStatus status, String output) {
+    Check before = authorize(request, id);
     if (!registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
-    if (before.status().equals(status.text())) {
-      request.ok();
-    } else {
-      changes.respondWhenSynced(request);
-    }
+    return before.status().equals(status.text())
+        ? CompletableFuture.completedFuture(null)
+        : changes.synced();
+  }
+
+  @CanIgnoreReturnValue
+  private Check authorize(ApiRequest request, String id) {
+    Check check = existing(id);
+    request.caller().require(permissions.toChange(check));
+    return check;
+  }
+
+  /// The token, or the service of the check, may have changed since the request was opened.
+  private CompletableFuture<?> reportLoss(ApiRequest request, String id) {
+    var admitted = new CompletableFuture<Boolean>();
+    request.authorizeAgain(() -> admitted.complete(true), admitted::completeExceptionally);
+    return admitted.thenRun(() -> {
+      if (state.check(id).isPresent()) {
+        authorize(request, id);
+        boolean _ = registrations.heartbeat(id, CheckStatus.CRITICAL, PresenceOutput.LOST);
+      }
+    });
   }
 }

@@ -39,12 +39,13 @@ public final class LocalChanges {
 
   /// @param change may block
   void apply(ApiRequest request, Runnable change) {
-    request.follow(CompletableFuture.runAsync(change, mayBlock), _ -> respondWhenSynced(request));
+    request.follow(
+        CompletableFuture.runAsync(change, mayBlock),
+        _ -> request.follow(synced(), _ -> request.ok()));
   }
 
-  void respondWhenSynced(ApiRequest request) {
-    request.follow(
-        agent.synced().completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS),
-        _ -> request.ok());
+  /// Completes when the changes so far are in the catalog, or after two seconds.
+  CompletableFuture<Void> synced() {
+    return agent.synced().completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
   }
 }

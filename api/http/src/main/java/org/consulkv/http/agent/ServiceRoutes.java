@@ -2,7 +2,6 @@ package org.consulkv.http.agent;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
@@ -29,7 +28,6 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.filter.Filter;
-import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.catalog.Service;
 
 /// The services of the local agent, and maintenance mode: `/v1/agent/services`,
@@ -140,11 +138,7 @@ public final class ServiceRoutes {
                 .flatMap(names -> names)
                 .toList());
 
-    Optional<String> replace = request.query().value(Parameter.REPLACE_EXISTING_CHECKS);
-    boolean replaces =
-        replace.isPresent()
-            && (replace.get().isEmpty()
-                || GoNumberParser.bool("replace-existing-checks", replace.get()));
+    boolean replaces = request.query().isOn(Parameter.REPLACE_EXISTING_CHECKS);
     changes.apply(
         request,
         () -> permissions.toRegister(definition),

@@ -150,6 +150,12 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
           }
 
           @Override
+          public void onClosedByAgent() {
+            complete(0, "cancelled");
+            answer.onClosedByAgent();
+          }
+
+          @Override
           public void answerNow() {
             answer.answerNow();
           }

@@ -35,7 +35,6 @@ import org.consulkv.server.discovery.catalog.ListOptions;
 import org.consulkv.server.discovery.removal.RemovalOperations;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.Consistency;
-import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 
@@ -266,11 +265,8 @@ public final class HealthRoutes {
 
   /// The value of `?passing`; true if it has no value, and empty if it is malformed.
   private static Optional<Boolean> passingOnly(ApiRequest request) {
-    Optional<String> passing = request.query().value(Parameter.PASSING);
     try {
-      return Optional.of(
-          passing.isPresent()
-              && (passing.get().isEmpty() || GoNumberParser.bool("passing", passing.get())));
+      return Optional.of(request.query().isOn(Parameter.PASSING));
     } catch (ApiException e) {
       return Optional.empty();
     }

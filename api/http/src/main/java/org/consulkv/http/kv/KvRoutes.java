@@ -3,12 +3,14 @@ package org.consulkv.http.kv;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ReadOptions;
 import org.consulkv.http.request.QueryString;
+import org.consulkv.http.route.ApiErrors;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
@@ -17,8 +19,13 @@ import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.http.stream.ChangeFeeds;
+import org.consulkv.http.stream.Presences;
 import org.consulkv.http.stream.RowPolls;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.PresenceOutput;
+import org.consulkv.routing.router.CallOptions;
+import org.consulkv.routing.router.Cluster;
+import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.format.json.JsonObject;
@@ -32,6 +39,7 @@ import org.consulkv.server.keyvalue.kv.KvReads;
 import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.server.keyvalue.kv.PrefixHistory;
 import org.consulkv.server.keyvalue.kv.RollbackPreview;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.kv.Binding;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
@@ -60,9 +68,12 @@ public final class KvRoutes {
   private final ReadHandler reading;
   private final Clock clock;
   private final ChangeFeeds changes;
+  private final Cluster cluster;
+  private final Presences presences = new Presences();
 
   /// @param clock the one that dates changes, for ages such as `at=5m`
-  public KvRoutes(ReadHandler reading, Clock clock) {
+  public KvRoutes(ReadHandler reading, Cluster cluster, Clock clock) {
+    this.cluster = cluster;
     this.clock = clock;
     changes = new ChangeFeeds(reading);
     this.reading = reading;
@@ -145,13 +156,13 @@ public final class KvRoutes {
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-heartbeat/{key}")
-                .with(Route.Trait.HEARTBEAT)
-                .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::heartbeat)
+                .with(Route.Trait.HEARTBEAT, Route.Trait.PRESENCE)
+                .on("PUT", Guard.LEFT_TO_OPERATION, this::heartbeat)
                 .describe(
                     "sendKeyHeartbeat",
                     "Set the status of a key's TTL check, and restart its TTL",
                     ApiType.BOOL)
-                .takes(Parameter.STATUS, Parameter.NOTE)
+                .takes(Parameter.STATUS, Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
                 .documentsPermission("key:write"),
             routes
                 .at("/v1/kv-renew/{key}")
@@ -333,15 +344,42 @@ public final class KvRoutes {
     }
   }
 
-  private static void heartbeat(ApiRequest request) {
+  private void heartbeat(ApiRequest request) {
     QueryString query = request.query();
     refuseBinding(query);
     refuseUnsupported(query, "cas", "acquire", "release", "recurse", "ttl");
     String status = query.value(Parameter.STATUS).orElse("passing");
-    request.run(
-        new KeyCheckOperations.Heartbeat(
-            new Key(request.rest()), status, query.first(Parameter.NOTE)),
-        _ -> request.json(json -> json.writeBoolean(true)));
+    Key key = new Key(request.rest());
+    var heartbeat = new KeyCheckOperations.Heartbeat(key, status, query.first(Parameter.NOTE));
+    if (!Presences.isRequestedBy(request)) {
+      request.run(heartbeat, _ -> request.json(json -> json.writeBoolean(true)));
+      return;
+    }
+    heartbeat.validate();
+    request.caller().require(KvPermissions.write(key, false));
+    String datacenter =
+        request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
+    CallOptions options = CallOptions.of(request.effectiveToken()).in(datacenter);
+    var loss = new KeyCheckOperations.Heartbeat(key, Check.CRITICAL, PresenceOutput.LOST);
+    presences.open(
+        request,
+        new KeyInDatacenter(key, datacenter),
+        () -> cluster.execute(heartbeat, options),
+        () -> cluster.execute(loss, options).exceptionallyCompose(KvRoutes::unlessDeleted));
+  }
+
+  /// @param datacenter empty for this one
+  private record KeyInDatacenter(Key key, String datacenter) {
+    @Override
+    public String toString() {
+      return "key:" + key;
+    }
+  }
+
+  private static CompletableFuture<Void> unlessDeleted(Throwable failure) {
+    return ApiErrors.asApi(failure).kind() == ErrorKind.NOT_FOUND
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(failure);
   }
 
   private static void renew(ApiRequest request) {

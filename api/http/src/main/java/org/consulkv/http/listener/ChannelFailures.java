@@ -30,8 +30,10 @@ final class ChannelFailures {
           .addKeyValue("address", channel.remoteAddress())
           .setCause(cause)
           .log("closing HTTP connection after an unexpected error");
+      ChannelWrites.close(channel);
+      return;
     }
-    ChannelWrites.close(channel);
+    ChannelWrites.closeAfterClient(channel);
   }
 
   /// Logs a violation of HTTP/2, after which Netty's codec ends the stream or connection.

@@ -3,6 +3,7 @@ package org.consulkv.http.listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.AttributeKey;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -10,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 /// connection handles that event.
 @SuppressWarnings("FutureReturnValueIgnored") // see above
 final class ChannelWrites {
+  private static final AttributeKey<Boolean> CLOSED_BY_AGENT =
+      AttributeKey.valueOf(ChannelWrites.class, "closedByAgent");
+
   private ChannelWrites() {}
 
   /// Writes without flushing. The channel releases the buffer.
@@ -21,8 +25,22 @@ final class ChannelWrites {
     channel.writeAndFlush(bytes, channel.voidPromise());
   }
 
+  /// Closes a connection or a stream by this agent's decision.
   static void close(Channel channel) {
+    if (channel.isActive()) {
+      channel.attr(CLOSED_BY_AGENT).set(true);
+    }
     channel.close();
+  }
+
+  /// Closes a connection whose client has closed its half, or has reset it.
+  static void closeAfterClient(Channel channel) {
+    channel.close();
+  }
+
+  /// Whether [#close] has closed it before its client did.
+  static boolean isClosedByAgent(Channel channel) {
+    return channel.hasAttr(CLOSED_BY_AGENT);
   }
 
   static void closeAfter(Channel channel, Duration delay) {

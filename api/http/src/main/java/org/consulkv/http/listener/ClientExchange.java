@@ -206,7 +206,16 @@ final class ClientExchange implements Exchange {
       waiting = answer;
     } else {
       // Later, because the caller may still be setting up what the notification has to end.
-      loop().execute(answer::onClientDisconnected);
+      loop().execute(() -> notifyOfClose(answer));
+    }
+  }
+
+  private void notifyOfClose(PendingResponse pending) {
+    if (ChannelWrites.isClosedByAgent(connection.channel())
+        || ChannelWrites.isClosedByAgent(connection.socket())) {
+      pending.onClosedByAgent();
+    } else {
+      pending.onClientDisconnected();
     }
   }
 
@@ -398,7 +407,7 @@ final class ClientExchange implements Exchange {
     finish();
     body = kept;
     if (pending != null) {
-      pending.onClientDisconnected();
+      notifyOfClose(pending);
     }
   }
 

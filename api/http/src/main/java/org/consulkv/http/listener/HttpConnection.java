@@ -378,7 +378,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
       } else if (exchange == null && !ending) {
         closeGracefully(); // its last responses may not have been sent yet
       } else if (exchange == null || ending || exchange.waitsForChange() || !exchange.ready()) {
-        ChannelWrites.close(channel);
+        ChannelWrites.closeAfterClient(channel);
       }
     }
   }

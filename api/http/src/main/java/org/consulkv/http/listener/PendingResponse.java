@@ -14,6 +14,11 @@ public interface PendingResponse {
   /// The client disconnected; no response is needed.
   void onClientDisconnected();
 
+  /// This agent closed the connection or the stream, for example after a timeout or to free memory.
+  default void onClosedByAgent() {
+    onClientDisconnected();
+  }
+
   /// The listener stops: send the current result now.
   void answerNow();
 }

@@ -142,6 +142,7 @@ public final class QueryParameters {
     return switch (parameter) {
       case COUNT, CURSOR, DEPTH, FILTER_KEYS, LIMIT_KEYS -> isList(query);
       case RAW -> !isList(query);
+      case WAIT -> query.has(Parameter.PRESENCE);
       case SEPARATOR, SEPERATOR -> isList(query) && SEPARATED.stream().anyMatch(query::has);
       case SEPARATOR_HEALTH, SEPERATOR_HEALTH -> query.has(Parameter.RECURSE);
       default -> true;

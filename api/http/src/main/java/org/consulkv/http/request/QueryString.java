@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import org.consulkv.base.text.Splitter;
 import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.schema.Parameter;
+import org.consulkv.server.format.text.GoNumberParser;
 
 /// The query parameters of a request, in the order in which they were sent.
 ///
@@ -106,6 +107,14 @@ public final class QueryString {
 
   public boolean has(Parameter parameter) {
     return has(parameter.key());
+  }
+
+  /// Whether a switch is given, either without a value or as true.
+  ///
+  /// @throws org.consulkv.server.engine.error.ApiException if its value is no boolean
+  public boolean isOn(Parameter parameter) {
+    String text = first(parameter);
+    return text.isEmpty() ? has(parameter) : GoNumberParser.bool(parameter.key(), text);
   }
 
   public boolean has(String name) {

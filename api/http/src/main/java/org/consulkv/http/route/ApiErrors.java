@@ -60,7 +60,7 @@ public final class ApiErrors {
   }
 
   /// The HTTP status of each kind of error.
-  static int status(ErrorKind kind) {
+  public static int status(ErrorKind kind) {
     return switch (kind) {
       case BAD_REQUEST -> 400;
       case FORBIDDEN -> 403;

@@ -13,6 +13,7 @@ import org.consulkv.http.listener.HttpLimits;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
+import org.consulkv.http.schema.Parameter;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
 import org.consulkv.server.engine.error.ApiException;
@@ -218,7 +219,7 @@ public final class ApiRequest implements Admission {
   }
 
   /// The datacenter that the parameters name; empty if there is none.
-  String datacenter() {
+  public String datacenter() {
     String dc = query.isEmpty() ? "" : query.first("dc");
     return dc.isEmpty() && !query.isEmpty() ? query.first("datacenter") : dc;
   }
@@ -288,7 +289,8 @@ public final class ApiRequest implements Admission {
   /// Where the request is sent before it is parsed.
   @Override
   public Placement placement() {
-    return ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
+    boolean staysOpen = route.has(Route.Trait.PRESENCE) && query.has(Parameter.PRESENCE);
+    return staysOpen || ViewedRequests.includes(this) ? Placement.AGENT : required().placement();
   }
 
   public static ApiException badRequest(String message) {

@@ -41,6 +41,8 @@ public final class Route {
     FOR_OPERATORS,
     /// It keeps a session, a key or a check alive, and so [is essential][Route#isEssential].
     HEARTBEAT,
+    /// With `?presence`, the request stays open on the agent of its client.
+    PRESENCE,
     /// The request body of a PUT and the response body of a GET are streamed.
     STREAMS_BODY,
 

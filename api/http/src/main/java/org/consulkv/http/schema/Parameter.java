@@ -140,6 +140,11 @@ public enum Parameter {
   PEM("pem", BOOL, "Returns the certificates as PEM text."),
   POLICY("policy", STRING, "Only those with the policy of this id."),
   PREFIX("prefix", STRING, "The prefix of the keys."),
+  PRESENCE(
+      "presence",
+      BOOL,
+      "Keeps the request open, as a stream of heartbeat events. The check becomes critical as soon"
+          + " as the client closes it."),
   PRETTY("pretty", FLAG, "Indents JSON."),
   PROBE_FROM(
       "probe-from",

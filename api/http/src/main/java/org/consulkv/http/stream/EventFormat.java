@@ -120,6 +120,17 @@ enum EventFormat {
     write(json, "sync", end.text(), index);
   }
 
+  /// The last event of a stream that this agent ends.
+  byte[] error(int status, String message) {
+    return event(
+        "error",
+        "",
+        json -> {
+          json.writeNumberField("Status", status);
+          json.writeStringField("Message", message);
+        });
+  }
+
   byte[] heartbeat(String id) {
     return event("heartbeat", id, _ -> {});
   }

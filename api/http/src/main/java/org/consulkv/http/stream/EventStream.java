@@ -76,8 +76,13 @@ public abstract sealed class EventStream implements PendingResponse
   EventStream(ApiRequest request, EventFormat format) {
     this.request = request;
     this.format = format;
+    wait = heartbeatInterval(request, DEFAULT_WAIT);
+  }
+
+  /// @throws ApiException if the request's `wait` is malformed
+  static Duration heartbeatInterval(ApiRequest request, Duration byDefault) {
     Duration requested = ReadOptions.maxWait(request.query().first(Parameter.WAIT));
-    wait = requested.isPositive() ? Collections.max(List.of(requested, MIN_WAIT)) : DEFAULT_WAIT;
+    return requested.isPositive() ? Collections.max(List.of(requested, MIN_WAIT)) : byDefault;
   }
 
   /// Whether the request asks for a stream, and its route supports that.
@@ -88,7 +93,7 @@ public abstract sealed class EventStream implements PendingResponse
         && format(request).isPresent();
   }
 
-  private static Optional<EventFormat> format(ApiRequest request) {
+  static Optional<EventFormat> format(ApiRequest request) {
     return EventFormat.accepted(request.header(HttpHeaderNames.ACCEPT));
   }
 
@@ -185,10 +190,15 @@ public abstract sealed class EventStream implements PendingResponse
   /// The response to the client, whose head is sent at the first call.
   final PacedResponse output() {
     if (output == null) {
-      Response head = request.reply(200).header(Response.CONTENT_TYPE, format.mediaType());
-      output = request.exchange().streamPaced(head.headerLines(UNBUFFERED));
+      output = begin(request, format);
     }
     return output;
+  }
+
+  /// Sends the head of a response that consists of events.
+  static PacedResponse begin(ApiRequest request, EventFormat format) {
+    Response head = request.reply(200).header(Response.CONTENT_TYPE, format.mediaType());
+    return request.exchange().streamPaced(head.headerLines(UNBUFFERED));
   }
 
   /// Writes the events for a long response on a virtual thread, and releases the response.
@@ -246,14 +256,7 @@ public abstract sealed class EventStream implements PendingResponse
     } else if (transferring) {
       output.abort();
     } else {
-      output.write(
-          format.event(
-              "error",
-              "",
-              json -> {
-                json.writeNumberField("Status", status);
-                json.writeStringField("Message", message);
-              }));
+      output.write(format.error(status, message));
       output.end();
     }
   }

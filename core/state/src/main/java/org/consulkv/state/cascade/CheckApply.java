@@ -3,6 +3,7 @@ package org.consulkv.state.cascade;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.text.FoldedName;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.state.Index;
 import org.consulkv.state.StateView;
 import org.consulkv.state.Transaction;
@@ -21,7 +22,7 @@ final class CheckApply {
   private CheckApply() {}
 
   /// Adds or updates a check. An identical update changes nothing. A critical check invalidates the
-  /// sessions that depend on it.
+  /// sessions that depend on it, unless it has only [lost its presence][PresenceOutput].
   ///
   /// @throws CatalogConflict if the node, or the service on it, does not exist
   static void put(Transaction txn, Check given) throws CatalogConflict {
@@ -51,9 +52,15 @@ final class CheckApply {
       }
     }
     recordStatus(txn, old, check);
-    if (check.status().equals(Check.CRITICAL)) {
+    if (check.status().equals(Check.CRITICAL) && !hasOnlyLostPresence(check)) {
       invalidateSessions(txn, check);
     }
+  }
+
+  /// Other types of check have outputs that their targets choose.
+  private static boolean hasOnlyLostPresence(Check check) {
+    return PresenceOutput.matches(check.output())
+        && (check.type().equals("ttl") || check.type().equals("alias"));
   }
 
   /// The history starts again if the check moves to a service of another name, whose readers may

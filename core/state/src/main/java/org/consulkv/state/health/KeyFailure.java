@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.ports.GraceOutput;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.state.StateView;
 import org.consulkv.state.catalog.CatalogTables;
 import org.consulkv.state.catalog.CatalogTables.NodeScopedId;
@@ -86,7 +87,7 @@ public record KeyFailure(
   private static Optional<Duration> ofOwn(StateView view, BoundKey bound, CheckState check) {
     boolean excused =
         view.first(BindingTables.OUTPUT_ID, bound.key(), WatchSet.NONE)
-            .filter(row -> GraceOutput.matches(row.output()) || row.output().startsWith(CANNOT_RUN))
+            .filter(row -> isExcused(row.output()) || row.output().startsWith(CANNOT_RUN))
             .isPresent();
     boolean suspended = bound.ownId().isEmpty();
     if (excused || suspended) {
@@ -103,7 +104,7 @@ public record KeyFailure(
     if (check == null || state.missing() || check.id().equals(Check.SERF_HEALTH)) {
       return Optional.of(MIN_UNREPORTED);
     }
-    if (GraceOutput.matches(check.output())) {
+    if (isExcused(check.output())) {
       return Optional.empty();
     }
     Optional<Duration> reported = Optional.of(reportedAt(view, check.modifyIndex()));
@@ -116,6 +117,10 @@ public record KeyFailure(
     return check.type().equals("ttl")
         ? reported.filter(_ -> state.history().count() > 1)
         : Optional.of(MIN_WITHOUT_OUTPUT);
+  }
+
+  private static boolean isExcused(String output) {
+    return GraceOutput.matches(output) || PresenceOutput.matches(output);
   }
 
   /// A restored result may be outdated, and its agent needs time to correct it.

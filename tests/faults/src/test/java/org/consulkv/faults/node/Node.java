@@ -57,7 +57,8 @@ public final class Node implements Endpoint, AutoCloseable {
     return Objects.requireNonNull(clock, "the node has the clock of the machine");
   }
 
-  private String httpAddress() {
+  /// `host:port` of its HTTP API.
+  public String httpAddress() {
     return settings.host().address() + ":" + settings.ports().http();
   }
 

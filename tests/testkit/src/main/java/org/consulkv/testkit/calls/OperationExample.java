@@ -24,7 +24,7 @@ public record OperationExample(
 
   /// The caller of a test, and the data of its server, which has the service `web`. In
   /// `RpcPermissionsTest`, its instance has the address 10.0.0.9, the prepared query `q` finds it,
-  /// and its check and the keys contain the word `protected`.
+  /// its check and the keys contain the word `protected`, and the key `beating` has a TTL check.
   ///
   /// @param node a node with an instance of `web`
   /// @param instance the id of that instance
@@ -84,6 +84,9 @@ public record OperationExample(
           case "key-checks.assigned" -> read(ownNode, "", 1, node, 2, it.prefix().length());
           case "key-checks.report" ->
               action(ownNode, "", 1, node, 2, Message.of(1, "id", 2, "passing", 3, "output"));
+          case "key-checks.heartbeat" ->
+              action(
+                  "key \"beating\" {policy=\"write\"}", "", 1, "beating", 2, "passing", 3, "note");
           case "key-checks.move" -> action(ownNode, "", 1, "former", 2, node);
           case "maintenance.redeem" -> action(ownNode, "", 1, node, 2, "ticket", 4, "error");
           case "members.is-agent" -> action("operator = \"write\"", "", 1, node);

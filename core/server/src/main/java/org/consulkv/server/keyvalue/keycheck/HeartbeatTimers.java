@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.consulkv.ports.Clock;
+import org.consulkv.ports.PresenceOutput;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.log.CommandProposer;
 import org.consulkv.server.engine.operation.Context;
@@ -74,17 +75,25 @@ final class HeartbeatTimers {
 
   /// Restarts the TTL, and completes when the state has this result. That is free of the token's
   /// rate limit only if it changes nothing. Beyond the limit, a new output is left out, and a new
-  /// status is refused.
+  /// status is refused. The [loss of presence][PresenceOutput] does not restart the TTL, and does
+  /// not hide an earlier failure.
   ///
   /// @throws ApiException if the heartbeat is refused; its TTL is then not restarted
   synchronized CompletableFuture<?> heartbeat(BoundKey bound, CheckResult result, Context context) {
     OwnCheck own = Objects.requireNonNull(bound.binding().own());
     Deadline deadline = deadline(bound, own);
     Optional<String> output = outputIfStatusIs(result.status(), bound, deadline);
+    boolean lost =
+        result.status().equals(Check.CRITICAL) && PresenceOutput.matches(result.output());
+    if (lost && output.isPresent()) {
+      return deadline.lastReport;
+    }
     if (output.isEmpty()) {
       context.limiter().admitEssentialWrite(context.caller());
     }
-    deadline.dueNanos = clock.nanos() + own.ttl().toNanos();
+    if (!lost) {
+      deadline.dueNanos = clock.nanos() + own.ttl().toNanos();
+    }
     if (output.isEmpty()
         || (!output.get().equals(result.output())
             && context.limiter().tryAdmit(context.caller()))) {
@@ -121,7 +130,8 @@ final class HeartbeatTimers {
       if (deadline.dueNanos - clock.nanos() > 0) {
         next.accept(deadline.dueNanos);
       } else if (!deadline.isSettled()
-          || !KeyCheckOperations.hasReported(state.get(), bound.key(), Check.CRITICAL)) {
+          || !KeyCheckOperations.hasReported(state.get(), bound.key(), Check.CRITICAL)
+          || PresenceOutput.matches(KeyCheckOperations.storedOutput(state.get(), bound.key()))) {
         expired.computeIfAbsent(own.node(), _ -> new ArrayList<>()).add(bound);
       }
     }

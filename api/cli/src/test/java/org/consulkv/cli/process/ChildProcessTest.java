@@ -1,4 +1,4 @@
-package org.consulkv.cli.lock;
+package org.consulkv.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

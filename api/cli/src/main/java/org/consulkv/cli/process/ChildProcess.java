@@ -1,4 +1,4 @@
-package org.consulkv.cli.lock;
+package org.consulkv.cli.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -16,16 +16,16 @@ import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.cli.watch.RetryDelay;
 
-/// The program that `consul lock` runs while it holds the lock, with all processes that it starts.
+/// A program that a command runs and supervises, with all processes that it starts.
 ///
 /// They stay in this command's process group, so that they keep the terminal and its job control.
 /// Those that have lost their parent are recognized by an environment variable that is unique to
 /// this run. That requires Linux; elsewhere only descendants are found.
 ///
 /// Threading: confined to the command's thread.
-final class ChildProcess implements AutoCloseable {
+public final class ChildProcess implements AutoCloseable {
   /// The time between SIGTERM and SIGKILL.
-  static final Duration GRACE = Duration.ofSeconds(5);
+  public static final Duration GRACE = Duration.ofSeconds(5);
 
   private static final Duration POLL = Duration.ofMillis(20);
   private static final int SIGNALLED = 128;
@@ -61,13 +61,12 @@ final class ChildProcess implements AutoCloseable {
     known.add(process.toHandle());
   }
 
-  /// @param environment the program's environment variables, to which CONSUL_LOCK_HELD and the
-  ///   marker are added
-  static ChildProcess start(
+  /// @param environment the program's environment variables, to which the marker is added
+  public static ChildProcess start(
       List<String> command, Map<String, String> environment, boolean passInput) throws IOException {
-    // The name is unique rather than the value, so that nested locks do not replace it.
+    // The name is unique rather than the value, so that nested commands do not replace it.
     String name =
-        "CONSUL_LOCK_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
+        "CONSUL_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
     String marker = name + "=1";
     ProcessBuilder builder =
         ChildProcesses.builder(command, environment)
@@ -75,11 +74,12 @@ final class ChildProcess implements AutoCloseable {
                 passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile()))
             .redirectOutput(Redirect.INHERIT)
             .redirectError(Redirect.INHERIT);
-    builder.environment().put("CONSUL_LOCK_HELD", "true");
+
     builder.environment().put(name, "1");
     Process watchdog =
         ChildProcesses.builder(
-                List.of("/bin/sh", "-c", WATCHDOG, "consul-lock", marker, "" + GRACE.toSeconds()))
+                List.of(
+                    "/bin/sh", "-c", WATCHDOG, "consul-watchdog", marker, "" + GRACE.toSeconds()))
             .redirectOutput(Redirect.DISCARD)
             .redirectError(Redirect.DISCARD)
             .start();
@@ -93,17 +93,17 @@ final class ChildProcess implements AutoCloseable {
     }
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
-  CompletableFuture<Process> ended() {
+  public CompletableFuture<Process> ended() {
     return ended;
   }
 
   /// Terminates the program and then its remaining processes, and kills what is left after the
   /// grace period. Returns when no process is left that could be killed.
-  void terminate(Duration grace) throws InterruptedException {
+  public void terminate(Duration grace) throws InterruptedException {
     long killNanos = System.nanoTime() + grace.toNanos();
     running(); // before they lose their parent
     process.toHandle().destroy();
@@ -146,13 +146,23 @@ final class ChildProcess implements AutoCloseable {
     }
   }
 
+  /// Returns whether the program has ended within this time.
+  public boolean awaitEnd(Duration limit) throws InterruptedException {
+    return process.waitFor(limit);
+  }
+
+  /// The status of the program that has ended; after a signal, 128 plus its number.
+  public int exitStatus() {
+    return process.exitValue();
+  }
+
   /// Whether a signal ended the program, which then could not wait for its processes.
-  boolean wasSignalled() {
+  public boolean wasSignalled() {
     return process.exitValue() > SIGNALLED;
   }
 
   /// Returns how the program failed, or an empty string if it succeeded.
-  String failure() {
+  public String failure() {
     int status = process.exitValue();
     if (status == 0) {
       return "";

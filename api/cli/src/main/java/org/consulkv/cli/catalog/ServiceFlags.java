@@ -1,0 +1,112 @@
+package org.consulkv.cli.catalog;
+
+import org.consulkv.base.text.HostPort;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.flag.FlagSet;
+import org.consulkv.cli.json.JsonNumber;
+import org.consulkv.cli.json.JsonObject;
+
+/// The flags that describe one instance of a service.
+final class ServiceFlags {
+  private final Flag address;
+  private final Flag id;
+  private final Flag kind;
+  private final Flag meta;
+  private final Flag name;
+  private final Flag port;
+  private final Flag socket;
+  private final Flag tag;
+  private final Flag taggedAddress;
+
+  /// @param defaultId for the help
+  ServiceFlags(FlagSet flags, String defaultId) {
+    address =
+        flags.string(
+            "address", "HOST", "Host of the instance, if it differs from that of the node");
+    id =
+        flags.string(
+            "id", "ID", "Identifies the instance on this agent; " + defaultId + " if omitted");
+    kind =
+        flags.string(
+            "kind", "KIND", "Role in a service mesh, such as mesh-gateway; omit it otherwise");
+    meta = flags.list("meta", "KEY=VALUE", "Attaches metadata to the instance");
+    name = flags.string("name", "NAME", "Name under which clients discover the service");
+    port = flags.declare("port", FlagKind.INT, "0", "Port on which the instance listens");
+    socket = flags.string("socket", "PATH", "Unix socket on which the instance listens");
+    tag = flags.list("tag", "TAG", "Attaches a tag to the instance");
+    taggedAddress =
+        flags.list(
+            "tagged-address", "NAME=ADDRESS", "Adds a named address, such as wan=203.0.113.7:443");
+  }
+
+  boolean hasName() {
+    return !name.text().isEmpty();
+  }
+
+  /// 0 if there is none.
+  long port() {
+    return port.number();
+  }
+
+  /// Empty for that of the node.
+  String address() {
+    return address.text();
+  }
+
+  /// The body of a registration.
+  JsonObject definition() {
+    JsonObject service = new JsonObject();
+    text(service, "Kind", kind);
+    text(service, "ID", id);
+    service.put("Name", name.text());
+    if (!tag.all().isEmpty()) {
+      service.put("Tags", tag.all());
+    }
+    service.put("Port", portNumber());
+    text(service, "Address", address);
+    text(service, "SocketPath", socket);
+    JsonObject pairs = new JsonObject();
+    for (String pair : meta.all()) {
+      int equals = NodeMeta.separator(pair, meta);
+      pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
+    }
+    if (meta.isSet()) {
+      service.put("Meta", pairs);
+    }
+    JsonObject addresses = new JsonObject();
+    for (String pair : taggedAddress.all()) {
+      int equals = NodeMeta.separator(pair, taggedAddress);
+      addresses.put(pair.substring(0, equals), tagged(pair, equals));
+    }
+    return taggedAddress.isSet() ? service.put("TaggedAddresses", addresses) : service;
+  }
+
+  /// Parses `address` or `address:port`. The default port is the service's.
+  private JsonObject tagged(String pair, int equals) {
+    try {
+      HostPort address = HostPort.parse(pair.substring(equals + 1), -1);
+      return new JsonObject()
+          .put("Address", address.host())
+          .put(
+              "Port",
+              address.port() < 0 ? portNumber() : new JsonNumber(Integer.toString(address.port())));
+    } catch (IllegalArgumentException e) {
+      throw new CommandError(
+          "invalid value " + Quoting.go(pair) + " for flag -tagged-address: " + e.getMessage());
+    }
+  }
+
+  /// The agent checks the range.
+  private JsonNumber portNumber() {
+    return new JsonNumber(Long.toString(port.number()));
+  }
+
+  private static void text(JsonObject service, String field, Flag flag) {
+    if (!flag.text().isEmpty()) {
+      service.put(field, flag.text());
+    }
+  }
+}

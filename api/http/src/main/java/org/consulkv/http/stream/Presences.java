@@ -1,0 +1,260 @@
+package org.consulkv.http.stream;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.consulkv.http.listener.PacedResponse;
+import org.consulkv.http.listener.PendingResponse;
+import org.consulkv.http.route.ApiErrors;
+import org.consulkv.http.route.ApiRequest;
+import org.consulkv.http.schema.Parameter;
+import org.consulkv.ports.AsyncErrors;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.engine.error.ErrorKind;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ties TTL checks to open requests. A heartbeat with `?presence` stays open, and when its client
+/// closes it, this agent reports the check as critical. The kernel closes the sockets of a process
+/// that dies, so that takes milliseconds instead of a TTL.
+///
+/// Each request has two steps: its heartbeat, and its end. The steps of all requests for one check
+/// run one after another. For a key they are calls to the leader, which can take seconds during an
+/// election. Without that order, the report of a closed request could overtake the heartbeat with
+/// which the client has reconnected, and leave a living instance critical.
+///
+/// The end of a request is reported only if all of this holds:
+///
+/// - its heartbeat succeeded, so its caller had the permission;
+/// - the client ended it. If this agent stops, sheds load or enforces a timeout, it has learned
+///   nothing about the client;
+/// - no other request for the check is present. So a client can replace its connection, and a new
+///   process can take over from an old one.
+///
+/// Threading: thread-safe; guarded by its own lock, which is not held during steps.
+public final class Presences {
+  private static final Logger LOG = LoggerFactory.getLogger("agent.http");
+  private static final Duration DEFAULT_WAIT = Duration.ofSeconds(10);
+  private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
+
+  private final Map<Object, Subject> subjects = new HashMap<>();
+
+  /// The requests for one check.
+  private static final class Subject {
+    /// Those whose last step has not finished. Guarded by the lock.
+    private final Set<Presence> requests = new HashSet<>();
+
+    /// Completes with the latest step, and never fails. Guarded by the lock.
+    private CompletableFuture<?> lastStep = DONE;
+
+    /// The requests between their two steps. Only steps use it.
+    private int present;
+  }
+
+  /// Whether a heartbeat asks for presence.
+  ///
+  /// @throws ApiException if the parameter is malformed
+  public static boolean isRequestedBy(ApiRequest request) {
+    return request.query().isOn(Parameter.PRESENCE);
+  }
+
+  /// Runs a heartbeat, and keeps its request open. The caller must have been authorized, because
+  /// its step delays those of other requests.
+  ///
+  /// @param check identifies the check; its text is logged
+  /// @param heartbeat runs on the event loop of the request, and is not kept afterwards
+  /// @param loss reports the check as critical with [PresenceOutput#LOST], if the request's token
+  ///   still permits that; runs on the same event loop
+  /// @throws ApiException if another agent has forwarded the request, or its `wait` is malformed
+  public void open(
+      ApiRequest request,
+      Object check,
+      Supplier<CompletableFuture<?>> heartbeat,
+      Supplier<CompletableFuture<?>> loss) {
+    if (request.origin().isPresent()) {
+      throw ApiRequest.badRequest("?presence cannot be forwarded to another agent");
+    }
+    Duration wait = EventStream.heartbeatInterval(request, DEFAULT_WAIT);
+    Presence presence;
+    synchronized (this) {
+      Subject subject = subjects.computeIfAbsent(check, _ -> new Subject());
+      presence = new Presence(request, wait, check, subject, loss);
+      subject.requests.add(presence);
+    }
+    request.exchange().setPending(presence);
+    presence.begin(heartbeat);
+  }
+
+  /// Ends the requests for a check that no longer exists. Their clients can then register it again,
+  /// and their end does not affect a later check with the same id.
+  public void checkRemoved(Object check) {
+    List<Presence> open;
+    synchronized (this) {
+      Subject subject = subjects.get(check);
+      open = subject == null ? List.of() : List.copyOf(subject.requests);
+    }
+    for (Presence presence : open) {
+      presence.loop.execute(
+          () -> presence.end(new ApiException(ErrorKind.NOT_FOUND, "the check was deregistered")));
+    }
+  }
+
+  /// One open request.
+  ///
+  /// Threading: confined to its event loop.
+  private final class Presence implements PendingResponse {
+    private final ApiRequest request;
+    private final EventLoop loop;
+    private final EventFormat format;
+    private final Duration wait;
+    private final Object check;
+    private final Subject subject;
+    private final Supplier<CompletableFuture<?>> loss;
+    private @Nullable PacedResponse output;
+    private @Nullable Future<?> lines;
+    private boolean present;
+    private boolean ended;
+
+    Presence(
+        ApiRequest request,
+        Duration wait,
+        Object check,
+        Subject subject,
+        Supplier<CompletableFuture<?>> loss) {
+      this.request = request;
+      this.wait = wait;
+      this.check = check;
+      this.subject = subject;
+      this.loss = loss;
+      loop = request.exchange().loop();
+      format = EventStream.format(request).orElse(EventFormat.NDJSON);
+    }
+
+    /// A request that has ended while it waited for its turn is skipped, so that a client that
+    /// keeps retrying during an outage builds no queue.
+    void begin(Supplier<CompletableFuture<?>> heartbeat) {
+      step(() -> ended ? DONE : heartbeat.get().thenRunAsync(this::established, loop), this::end);
+    }
+
+    private void established() {
+      present = true;
+      subject.present++;
+      if (!ended) {
+        output = EventStream.begin(request, format);
+        sendLine();
+        long nanos = wait.toNanos();
+        lines =
+            loop.scheduleWithFixedDelay(
+                () -> request.authorizeAgain(this::sendLine, this::end),
+                nanos,
+                nanos,
+                TimeUnit.NANOSECONDS);
+      }
+    }
+
+    /// The lines keep proxies from closing an idle connection, and let the client notice an agent
+    /// that has vanished. A client that does not read them gets no more, and stays present.
+    private void sendLine() {
+      if (!ended && output != null && output.isWritable()) {
+        output.write(format.heartbeat(""));
+      }
+    }
+
+    /// Ends the request from this side, which leaves the status as it is.
+    void end(Throwable reason) {
+      if (!finish(false)) {
+        return;
+      }
+      if (output == null) {
+        request.sendError(reason);
+      } else {
+        ApiException error = ApiErrors.asApi(reason);
+        output.write(
+            format.error(ApiErrors.status(error.kind()), String.valueOf(error.getMessage())));
+        output.end();
+      }
+    }
+
+    @Override
+    public void answerNow() {
+      end(new ApiException(ErrorKind.OVERLOADED, "this agent is stopping"));
+    }
+
+    @Override
+    public void onClientDisconnected() {
+      finish(true);
+    }
+
+    @Override
+    public void onClosedByAgent() {
+      finish(false);
+    }
+
+    /// @return false if the request has ended before
+    private boolean finish(boolean byClient) {
+      if (ended) {
+        return false;
+      }
+      ended = true;
+      if (lines != null) {
+        lines.cancel(false);
+      }
+      AsyncErrors.whenDone(step(() -> leave(byClient), this::reportFailed), (_, _) -> forget());
+      return true;
+    }
+
+    private CompletableFuture<?> leave(boolean byClient) {
+      if (!present) {
+        return DONE;
+      }
+      subject.present--;
+      return byClient && subject.present == 0 ? loss.get() : DONE;
+    }
+
+    private void reportFailed(Throwable failure) {
+      LOG.atWarn()
+          .addKeyValue("check", check)
+          .addKeyValue("error", failure.getMessage())
+          .log("failed to report the loss of presence; the TTL of the check applies");
+    }
+
+    private void forget() {
+      synchronized (Presences.this) {
+        subject.requests.remove(this);
+        if (subject.requests.isEmpty()) {
+          subjects.remove(check);
+        }
+      }
+    }
+
+    /// Runs work on the event loop after all earlier steps for the check.
+    @CanIgnoreReturnValue
+    private CompletableFuture<?> step(
+        Supplier<CompletableFuture<?>> work, Consumer<Throwable> failed) {
+      synchronized (Presences.this) {
+        subject.lastStep =
+            subject
+                .lastStep
+                .thenComposeAsync(_ -> work.get().thenAccept(_ -> {}), loop)
+                .exceptionallyAsync(
+                    failure -> {
+                      AsyncErrors.reporting(() -> failed.accept(AsyncErrors.cause(failure))).run();
+                      return null;
+                    },
+                    loop);
+        return subject.lastStep;
+      }
+    }
+  }
+}
