@@ -2,28 +2,30 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /// The background tasks of a client.
 ///
 /// Threading: thread-safe; guarded by its own lock, which is not held while tasks run or stop.
 final class Background {
-  private static final Duration WATCH_WAIT = Duration.ofSeconds(55);
-
-  /// An agent that hangs is noticed only after the wait.
-  private static final Duration FAILOVER_WATCH_WAIT = Duration.ofSeconds(10);
-
   private static final long MIN_BACKOFF_MILLIS = 100;
-  private static final long MAX_BACKOFF_MILLIS = 5000;
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+  private static final long MAX_RETRY_AFTER_MILLIS = 60_000;
+  private static final int MAX_WARNINGS = 100;
 
   private final Consumer<? super RuntimeException> onError;
   private final Duration timeout;
   private final List<Task> tasks = new ArrayList<>();
+  private final Set<ServiceRegistration> registrations = ConcurrentHashMap.newKeySet();
+  private final Set<String> warnings = new HashSet<>();
   private boolean closed;
 
   Background(Consumer<? super RuntimeException> onError, Duration timeout) {
@@ -35,52 +37,29 @@ final class Background {
   ///
   /// @param cleanup runs once when the task is closed
   Task repeat(String name, Consumer<Task> step, Runnable cleanup) {
-    Task task = new Task(name, step, cleanup);
-    synchronized (this) {
-      if (!closed) {
-        tasks.add(task);
-        task.thread.start();
-        return task;
-      }
-    }
-    cleanUp(cleanup);
-    throw new IllegalStateException("the client is closed");
+    Task task = newTask(name, MAX_BACKOFF, step, cleanup);
+    task.start();
+    return task;
   }
 
-  /// Reports the current result on this thread, and then each different one on the thread of the
-  /// task.
-  <T> Subscription watch(
-      Transport transport,
-      String target,
-      Function<Transport.Response, T> parse,
-      Consumer<? super T> listener) {
-    Duration wait = transport.hasSeveralAgents() ? FAILOVER_WATCH_WAIT : WATCH_WAIT;
-    Transport.Response first = transport.get(target);
-    T initial = parse.apply(first);
-    listener.accept(initial);
-    return repeat(
-        "watch",
-        new Consumer<>() {
-          private T last = initial;
-          private long index = first.index();
+  /// Like [#repeat], for a task that the caller starts.
+  Task newTask(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
+    return new Task(name, maxBackoff, step, cleanup);
+  }
 
-          @Override
-          public void accept(Task task) {
-            long previous = index;
-            index = 0; // after a failure, the agent may be a new one with smaller indexes
-            Transport.Response response =
-                previous == 0 ? transport.get(target) : transport.await(target, previous, wait);
-            T result = parse.apply(response);
-            index = Math.max(1, response.index());
-            if (!result.equals(last)) {
-              last = result;
-              task.deliver(() -> listener.accept(result));
-            } else if (index <= previous) {
-              task.pause(Duration.ofMillis(MIN_BACKOFF_MILLIS));
-            }
-          }
-        },
-        () -> {});
+  /// The registrations that [#close] drains.
+  Set<ServiceRegistration> registrations() {
+    return registrations;
+  }
+
+  /// Reports a warning unless it was reported before.
+  void reportOnce(RuntimeException warning) {
+    synchronized (this) {
+      if (warnings.size() == MAX_WARNINGS || !warnings.add(warning.toString())) {
+        return;
+      }
+    }
+    report(warning);
   }
 
   /// Runs an action even if the thread was interrupted, and reports its failure.
@@ -97,7 +76,7 @@ final class Background {
     }
   }
 
-  private void report(RuntimeException error) {
+  void report(RuntimeException error) {
     try {
       onError.accept(error);
     } catch (RuntimeException e) {
@@ -105,8 +84,13 @@ final class Background {
     }
   }
 
-  /// Closes the oldest task first, so that an election ends before its lock is considered.
+  /// Drains all registrations together, while the calls that still arrive can use watches and
+  /// locks. Then closes the oldest task first, so that an election ends before its lock is
+  /// considered.
   void close() {
+    List<ServiceRegistration> draining = List.copyOf(registrations);
+    draining.forEach(ServiceRegistration::stop);
+    draining.forEach(ServiceRegistration::close);
     List<Task> open;
     synchronized (this) {
       closed = true;
@@ -126,29 +110,57 @@ final class Background {
   final class Task implements Subscription {
     private final Thread thread;
     private final Runnable cleanup;
+    private final AtomicBoolean woken = new AtomicBoolean();
     private volatile boolean stopped;
     private volatile boolean closedByOwner;
 
-    private Task(String name, Consumer<Task> step, Runnable cleanup) {
+    private Task(String name, Duration maxBackoff, Consumer<Task> step, Runnable cleanup) {
       this.cleanup = cleanup;
-      thread = new Thread(() -> run(step), "consul-client-" + name);
+      thread = new Thread(() -> run(step, maxBackoff.toMillis()), "consul-client-" + name);
       thread.setDaemon(true);
     }
 
-    private void run(Consumer<Task> step) {
+    void start() {
+      synchronized (Background.this) {
+        if (!closed) {
+          tasks.add(this);
+          thread.start();
+          return;
+        }
+      }
+      cleanUp(cleanup);
+      throw new IllegalStateException("the client is closed");
+    }
+
+    /// A failure is not reported again while it repeats.
+    private void run(Consumer<Task> step, long maxBackoffMillis) {
       long backoffMillis = MIN_BACKOFF_MILLIS;
+      String lastFailure = "";
       while (isRunning()) {
         try {
           step.accept(this);
           backoffMillis = MIN_BACKOFF_MILLIS;
+          lastFailure = "";
         } catch (RuntimeException e) {
-          failed(e);
+          if (!e.toString().equals(lastFailure)) {
+            lastFailure = e.toString();
+            failed(e);
+          }
+          long askedMillis = e instanceof ConsulException call ? call.retryAfter().toMillis() : 0;
+          long randomMillis =
+              ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis);
           pause(
               Duration.ofMillis(
-                  ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis)));
-          backoffMillis = Math.min(MAX_BACKOFF_MILLIS, backoffMillis * 2);
+                  Math.max(randomMillis, Math.min(askedMillis, MAX_RETRY_AFTER_MILLIS))));
+          backoffMillis = Math.min(maxBackoffMillis, backoffMillis * 2);
         }
       }
+    }
+
+    /// Ends the current pause, or the next one. Any thread may call it.
+    void wake() {
+      woken.set(true);
+      LockSupport.unpark(thread);
     }
 
     /// Called by the task. Clears the interrupt status, which a callback may have left set.
@@ -175,10 +187,10 @@ final class Background {
       }
     }
 
-    /// Waits until the time has passed or the task is closed.
+    /// Waits until the time has passed, or the task is woken or closed.
     void pause(Duration time) {
       long end = System.nanoTime() + time.toNanos();
-      while (isRunning() && end - System.nanoTime() > 0) {
+      while (isRunning() && !woken.getAndSet(false) && end - System.nanoTime() > 0) {
         LockSupport.parkNanos(end - System.nanoTime());
       }
     }

@@ -10,41 +10,56 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the changes of a prefix or a service (docs/reference/streams.md). After a failure it
 /// continues behind the last complete group.
 ///
+/// Without a leader, it starts with the result of a stale read as its first `reset`. The stream
+/// itself is never stale, so no later `reset` can come from a server that is behind.
+///
 /// Threading: one reader at a time; any thread may disconnect.
 ///
 /// @param <K> identifies an entry
 /// @param <C> a group of changes
-final class ChangeStream<K, C> {
-  private static final String NDJSON = "application/x-ndjson";
+final class ChangeStream<K, C> implements Watch {
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final Duration FAILOVER_HEARTBEAT = Duration.ofSeconds(5);
 
+  private final Reads reads;
   private final Transport transport;
+
+  /// The read of the whole state.
   private final String target;
+
+  private final String streamTarget;
   private final Duration heartbeat;
   private final Function<Json, K> keyOf;
+  private final UnaryOperator<Json> asEvent;
   private final Group<K, C> group;
   private Failover.@Nullable Attempt source;
   private volatile @Nullable ResponseLines connection;
+  private volatile @Nullable Subscription task;
+  private volatile boolean stale;
   private String lastId = "";
+  private String token = "";
 
   private interface Group<K, C> {
     /// @param written the `put` events
     C of(long index, boolean reset, Map<K, Json> written, Set<K> deleted);
   }
 
-  static ChangeStream<String, KvChanges> ofKeys(Transport transport, String target) {
+  static ChangeStream<String, KvChanges> ofKeys(Reads reads, String target) {
     return new ChangeStream<>(
-        transport,
+        reads,
         target,
+        target,
+        entry -> entry,
         event -> event.get("Key").text(),
         (index, reset, written, deleted) ->
             new KvChanges(
@@ -54,11 +69,20 @@ final class ChangeStream<K, C> {
                 List.copyOf(deleted)));
   }
 
-  static ChangeStream<ServiceChanges.Id, ServiceChanges> ofInstances(
-      Transport transport, String target) {
+  static ChangeStream<ServiceChanges.Id, ServiceChanges> ofInstances(Reads reads, String target) {
     return new ChangeStream<>(
-        transport,
+        reads,
         target,
+        target + "&changes",
+        row ->
+            Json.object(
+                Map.of(
+                    "Node",
+                    row.get("Node").get("Node"),
+                    "ServiceID",
+                    row.get("Service").get("ID"),
+                    "Instance",
+                    row)),
         event -> new ServiceChanges.Id(event.get("Node").text(), event.get("ServiceID").text()),
         (index, reset, written, deleted) -> {
           Map<ServiceChanges.Id, ServiceInstance> instances = new HashMap<>();
@@ -67,38 +91,79 @@ final class ChangeStream<K, C> {
         });
   }
 
+  /// @param asEvent converts an element of the result of a read to a `put` event
   private ChangeStream(
-      Transport transport, String target, Function<Json, K> keyOf, Group<K, C> group) {
+      Reads reads,
+      String target,
+      String streamTarget,
+      UnaryOperator<Json> asEvent,
+      Function<Json, K> keyOf,
+      Group<K, C> group) {
+    this.reads = reads.consistency() == Consistency.STALE ? reads.with(Consistency.DEFAULT) : reads;
+    this.transport = reads.transport();
+    this.target = target;
+    this.streamTarget = this.reads.consistency().apply(streamTarget);
+    this.asEvent = asEvent;
     this.keyOf = keyOf;
     this.group = group;
-    this.transport = transport;
-    this.target = target;
     this.heartbeat = transport.hasSeveralAgents() ? FAILOVER_HEARTBEAT : HEARTBEAT;
   }
 
   /// Reports the current state, and continues in the background.
-  Subscription start(Background background, Consumer<? super C> listener) {
+  Watch start(Consumer<? super C> listener) {
     try {
-      listener.accept(next());
+      listener.accept(reads.first(target, this::next, this::staleState));
     } catch (RuntimeException e) {
       disconnect();
       throw e;
     }
-    return background.repeat(
-        "stream",
-        task -> {
-          C changes = next();
-          task.deliver(() -> listener.accept(changes));
-        },
-        this::disconnect);
+    task =
+        reads
+            .background()
+            .repeat(
+                "stream",
+                self -> {
+                  C changes = next(transport.timeout());
+                  self.deliver(() -> listener.accept(changes));
+                },
+                this::disconnect);
+    return this;
+  }
+
+  @Override
+  public boolean isStale() {
+    return stale;
+  }
+
+  @Override
+  public void close() {
+    Optional.ofNullable(task).ifPresent(Subscription::close);
+  }
+
+  private C staleState(Transport.Response response) {
+    Map<K, Json> written = new LinkedHashMap<>();
+    response.list(asEvent).forEach(event -> written.put(keyOf.apply(event), event));
+    stale = true;
+    lastId = "";
+    reads.reportStale(target);
+    return group.of(response.index(), true, written, Set.of());
   }
 
   /// Waits for the next group of changes; connects if necessary.
-  private C next() {
+  private C next(Duration connectLimit) {
     try {
-      ResponseLines lines = connection;
-      return read(lines == null ? transport.call(transport.timeout(), this::connect) : lines);
+      Optional<C> changes = Optional.empty();
+      while (changes.isEmpty()) {
+        ResponseLines lines = connection;
+        if (lines == null || !token.equals(transport.credentials().token())) {
+          lines = transport.call(connectLimit, this::connect);
+        }
+        changes = read(lines);
+        stale = false;
+      }
+      return changes.get();
     } catch (RuntimeException e) {
+      stale = true;
       if (source != null && e instanceof ConsulException failure) {
         source.failed(failure);
       }
@@ -118,10 +183,11 @@ final class ChangeStream<K, C> {
 
   private ResponseLines connect(Failover.Attempt attempt) {
     disconnect();
+    token = transport.credentials().token();
     HttpRequest.Builder request =
         transport
-            .request(attempt.address(), target + "&wait=" + Transport.format(heartbeat))
-            .header("Accept", NDJSON);
+            .request(attempt.address(), streamTarget + "&wait=" + Transport.format(heartbeat))
+            .header("Accept", Transport.NDJSON);
     if (!lastId.isEmpty()) {
       request.header("Last-Event-ID", lastId);
     }
@@ -133,16 +199,18 @@ final class ChangeStream<K, C> {
       throw new ConsulException(
           response.statusCode(),
           Transport.describe(response.request()),
-          new String(lines.next(attempt.share()), UTF_8));
+          new String(lines.next(attempt.share()), UTF_8),
+          response.headers());
     }
-    if (!response.headers().firstValue("Content-Type").orElse("").startsWith(NDJSON)) {
+    if (!Transport.isStream(response.headers())) {
       throw ConsulException.unsupported("streams");
     }
     source = attempt;
     return lines;
   }
 
-  private C read(ResponseLines lines) {
+  /// Returns empty for a heartbeat between groups.
+  private Optional<C> read(ResponseLines lines) {
     Map<K, Json> written = new LinkedHashMap<>();
     Set<K> deleted = new LinkedHashSet<>();
     boolean reset = false;
@@ -174,6 +242,7 @@ final class ChangeStream<K, C> {
         case "heartbeat" -> {
           if (!reset && written.isEmpty() && deleted.isEmpty()) {
             lastId = event.get("ID").text();
+            return Optional.empty();
           }
         }
         case "result" -> throw ConsulException.unsupported("streams of these changes");
@@ -184,7 +253,7 @@ final class ChangeStream<K, C> {
       }
       if (type.equals("sync") || event.get("Last").isTrue()) {
         lastId = event.get("ID").text();
-        return group.of(event.get("Index").number(), reset, written, deleted);
+        return Optional.of(group.of(event.get("Index").number(), reset, written, deleted));
       }
     }
   }

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class ConsulClient implements AutoCloseable {
   private final Transport transport;
   private final Background background;
+  private final Reads reads;
 
-  private ConsulClient(Transport transport, Background background) {
+  private ConsulClient(Transport transport, Background background, @Nullable StateDirectory state) {
     this.transport = transport;
     this.background = background;
+    this.reads = new Reads(transport, background, Consistency.DEFAULT, state, new AtomicBoolean());
   }
 
   /// Returns a client for an address such as `http://127.0.0.1:8500`. It connects on first use.
@@ -48,50 +53,40 @@ public final class ConsulClient implements AutoCloseable {
   /// that fails, and then the next. Reads, watches and locks continue there; a write does only if
   /// the client could not connect.
   public static Builder builder(List<URI> addresses) {
-    return new Builder(addresses);
+    return new Builder(addresses, new Environment(Map.of()));
   }
 
-  /// Returns a builder with the settings of `CONSUL_HTTP_ADDR`, `CONSUL_HTTP_SSL` and
-  /// `CONSUL_HTTP_TOKEN`. Commas separate several addresses. The default is the agent on this
-  /// machine.
+  /// Returns a builder with the settings of the variables that the `consul` command honours, such
+  /// as `CONSUL_HTTP_ADDR`, `CONSUL_HTTP_TOKEN_FILE` and `CONSUL_CACERT`. Commas separate several
+  /// addresses. The default is the agent on this machine.
   public static Builder builderFromEnvironment() {
     return builderFromEnvironment(System.getenv());
   }
 
-  static Builder builderFromEnvironment(Map<String, String> environment) {
-    String ssl = environment.getOrDefault("CONSUL_HTTP_SSL", "");
-    boolean tls = ssl.matches("(?i)1|t|true");
-    if (!tls && !ssl.matches("(?i)|0|f|false")) {
-      throw new IllegalArgumentException("CONSUL_HTTP_SSL must be true or false, not " + ssl);
-    }
-    String list = environment.getOrDefault("CONSUL_HTTP_ADDR", "");
-    List<URI> addresses = new ArrayList<>();
-    for (String item : (list.isEmpty() ? "127.0.0.1:8500" : list).split(",", -1)) {
-      String address = (item.contains("://") ? "" : "http://") + item.strip();
-      addresses.add(URI.create(tls ? address.replace("http://", "https://") : address));
-    }
-    return builder(addresses).token(environment.getOrDefault("CONSUL_HTTP_TOKEN", ""));
+  /// Like [#builderFromEnvironment()], with these variables.
+  public static Builder builderFromEnvironment(Map<String, String> variables) {
+    return new Environment(Map.copyOf(variables)).builder();
   }
 
   /// Keys, transactions and watches.
   public Kv kv() {
-    return new Kv(transport, background);
+    return new Kv(reads);
   }
 
   /// Locks and leader election, with a TTL and a lock delay of 15 seconds.
   public Locks locks() {
-    return new Locks(transport, background, Locks.Settings.DEFAULT);
+    return new Locks(reads.withoutState(), Locks.Settings.DEFAULT);
   }
 
   /// Service registration and discovery.
   public Services services() {
-    return new Services(transport, background);
+    return new Services(reads);
   }
 
   /// Gets the certificate of a service for mutual TLS, and keeps it up to date. The token needs
   /// `service:write`.
   public ServiceIdentity identity(String service) {
-    return new ServiceIdentity(transport, background, service);
+    return new ServiceIdentity(reads, service);
   }
 
   /// Calls any endpoint and returns the body of the response. Paths below `/v1/agent/` go only to
@@ -107,7 +102,8 @@ public final class ConsulClient implements AutoCloseable {
     return agents.send(method, pathAndQuery, body.getBytes(UTF_8)).text();
   }
 
-  /// Stops all watches and elections, releases locks, and deregisters services.
+  /// Deregisters all services and waits once for their drain time. Then stops all watches and
+  /// elections, and releases locks.
   @Override
   public void close() {
     try (transport) {
@@ -119,45 +115,97 @@ public final class ConsulClient implements AutoCloseable {
   ///
   /// Threading: confined to one thread.
   public static final class Builder {
-    private final List<URI> addresses;
+    private final Environment environment;
+    private final AgentTls tls = new AgentTls();
+    private final Map<String, String> scope = new TreeMap<>();
+    private List<URI> addresses;
     private String token = "";
-    private String datacenter = "";
+    private @Nullable Path tokenFile;
+    private String basicAuth = "";
     private Duration timeout = Duration.ofSeconds(10);
+    private @Nullable Path stateDirectory;
     private @Nullable HttpClient http;
     private Consumer<? super RuntimeException> onError = Builder::log;
 
-    private Builder(List<URI> addresses) {
-      if (addresses.isEmpty()) {
-        throw new IllegalArgumentException("a client needs at least one address");
-      }
+    Builder(List<URI> addresses, Environment environment) {
       this.addresses = List.copyOf(addresses);
-      this.addresses.forEach(Builder::requireValid);
+      this.environment = environment;
     }
 
-    private static void requireValid(URI address) {
-      if (!String.valueOf(address.getScheme()).matches("https?")
-          || address.getHost() == null
-          || address.getQuery() != null
-          || address.getFragment() != null
-          || address.getUserInfo() != null) {
-        throw new IllegalArgumentException(
-            "the address must have the form http://host:port or https://host:port");
-      }
+    /// Replaces the addresses; see [ConsulClient#builder(List)].
+    public Builder addresses(List<URI> addresses) {
+      this.addresses = List.copyOf(addresses);
+      return this;
     }
 
-    /// Sets the secret of the ACL token.
+    /// Sets the secret of the ACL token. It replaces a token file that was set before.
     public Builder token(String token) {
-      // The JDK's error for an invalid header would contain the secret.
-      if (!token.matches("\\p{Print}*")) {
-        throw new IllegalArgumentException("the token must consist of printable ASCII characters");
-      }
-      this.token = token;
+      this.token = Credentials.requireValid("the token", token);
+      this.tokenFile = null;
+      return this;
+    }
+
+    /// Reads the token from a file, and again when that changes. Until the file has content, the
+    /// [#token] that was set before applies.
+    public Builder tokenFile(Path file) {
+      this.tokenFile = file;
+      return this;
+    }
+
+    /// Logs in to a proxy in front of the agent, with HTTP basic authentication.
+    public Builder basicAuth(String user, String password) {
+      this.basicAuth = user + ":" + password;
       return this;
     }
 
     /// Uses the keys and the catalog of another datacenter. Locks need an agent in that datacenter.
     public Builder datacenter(String datacenter) {
-      this.datacenter = datacenter;
+      scope.put("dc", datacenter);
+      return this;
+    }
+
+    /// Uses a namespace of Consul Enterprise. Other agents refuse it.
+    public Builder namespace(String namespace) {
+      scope.put("ns", namespace);
+      return this;
+    }
+
+    /// Uses an admin partition of Consul Enterprise. Other agents refuse it.
+    public Builder partition(String partition) {
+      scope.put("partition", partition);
+      return this;
+    }
+
+    /// Trusts only the authorities in a PEM file, or in the files of a directory.
+    public Builder caCertificates(Path fileOrDirectory) {
+      tls.authorities = fileOrDirectory;
+      return this;
+    }
+
+    /// Presents a certificate to the agent. Both files have the PEM format.
+    public Builder clientCertificate(Path certificate, Path key) {
+      tls.certificate = certificate;
+      tls.key = key;
+      return this;
+    }
+
+    /// Expects this name in the agent's certificate, instead of the host of its address.
+    public Builder tlsServerName(String name) {
+      tls.serverName = name;
+      return this;
+    }
+
+    /// With false, accepts any certificate. Anybody on the network can then get the token.
+    public Builder tlsVerify(boolean verify) {
+      tls.verifies = verify;
+      return this;
+    }
+
+    /// Saves the last result of each watch, configuration binding and load balancer, so that they
+    /// can start while no agent answers. The files contain the values of keys, and only their owner
+    /// can read them. Use a separate directory for each cluster and token.
+    public Builder stateDirectory(Path directory) {
+      this.stateDirectory = directory;
       return this;
     }
 
@@ -168,8 +216,8 @@ public final class ConsulClient implements AutoCloseable {
       return this;
     }
 
-    /// Uses your HTTP client, for example with an `SSLContext` or a proxy. It is not closed with
-    /// this client. With several addresses, give it a `connectTimeout`, so that a write can skip a
+    /// Uses your HTTP client, with its own settings for TLS and proxies. It is not closed with this
+    /// client. With several addresses, give it a `connectTimeout`, so that a write can skip a
     /// machine that is down.
     public Builder httpClient(HttpClient http) {
       this.http = http;
@@ -183,11 +231,63 @@ public final class ConsulClient implements AutoCloseable {
       return this;
     }
 
-    /// Creates the client.
+    /// Creates the client. It connects on first use.
+    ///
+    /// @throws IllegalArgumentException if a setting or a file cannot be used
     public ConsulClient build() {
+      if (addresses.isEmpty()) {
+        throw new IllegalArgumentException("a client needs at least one address");
+      }
+      addresses.forEach(Builder::requireValid);
+      if (http != null && usesTls() && !tls.isDefault()) {
+        throw new IllegalArgumentException(
+            "settings for TLS, such as CONSUL_CACERT, cannot apply to your own httpClient: remove"
+                + " them or the httpClient");
+      }
+      Background background = new Background(onError, timeout);
+      Credentials credentials = new Credentials(token, tokenFile, basicAuth, background::report);
+      StateDirectory state =
+          stateDirectory == null
+              ? null
+              : new StateDirectory(stateDirectory, scope.toString(), background::report);
+      HttpClient used = http == null ? newHttpClient() : http;
       return new ConsulClient(
-          new Transport(addresses, token, datacenter, timeout, http),
-          new Background(onError, timeout));
+          new Transport(addresses, credentials, new TreeMap<>(scope), timeout, used, http == null),
+          background,
+          state);
+    }
+
+    private static void requireValid(URI address) {
+      if ("unix".equals(address.getScheme())) {
+        throw new IllegalArgumentException(
+            "Java's HTTP client cannot use a Unix socket: give it a TCP address of the agent");
+      }
+      if (!String.valueOf(address.getScheme()).matches("https?")
+          || address.getHost() == null
+          || address.getQuery() != null
+          || address.getFragment() != null
+          || address.getUserInfo() != null) {
+        throw new IllegalArgumentException(
+            "the address must have the form http://host:port or https://host:port");
+      }
+    }
+
+    private boolean usesTls() {
+      return addresses.stream().anyMatch(address -> "https".equals(address.getScheme()));
+    }
+
+    private HttpClient newHttpClient() {
+      HttpClient.Builder created = HttpClient.newBuilder();
+      // Only a timeout of connecting proves that a write has not reached a machine that is down.
+      if (addresses.size() > 1) {
+        long nanos = TimeUnit.NANOSECONDS.convert(timeout) / addresses.size();
+        created.connectTimeout(Duration.ofNanos(Math.max(1, nanos)));
+      }
+      if (usesTls()) {
+        tls.applyTo(created, environment);
+      }
+      environment.proxies(addresses).ifPresent(created::proxy);
+      return created.build();
     }
 
     static void log(RuntimeException error) {

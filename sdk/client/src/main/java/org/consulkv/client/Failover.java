@@ -3,14 +3,18 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.consulkv.client.ConsulException.Kind;
 
 /// Selects the agent for a call: the same one until it fails, and then the next in the list.
 ///
 /// Threading: thread-safe; of several calls that see one failure, only the first moves on.
 final class Failover {
+  private static final long MAX_JITTER_MILLIS = 200;
+
   private final List<String> addresses;
   private final AtomicInteger current = new AtomicInteger();
 
@@ -26,16 +30,27 @@ final class Failover {
     return addresses.get(current.get());
   }
 
-  /// Runs an action at most once for each agent, until it succeeds or must not be repeated.
+  /// Directs later calls to the next agent, if this is the address of the current one.
+  void leave(Predicate<String> isAddress) {
+    current.updateAndGet(
+        agent -> isAddress.test(addresses.get(agent)) ? (agent + 1) % addresses.size() : agent);
+  }
+
+  /// Runs an action with each agent in turn, until it succeeds or must not be repeated. After
+  /// status 429 it waits and asks the same agent again: that request had no effect, even if it is a
+  /// write.
   <T> T call(Duration limit, Function<Attempt, T> action) {
     long startNanos = System.nanoTime();
     int first = current.get();
     List<ConsulException> failures = new ArrayList<>();
-    while (true) {
-      Attempt attempt = new Attempt(first, failures.size(), limit, startNanos);
+    for (int tries = 0; ; tries++) {
+      Attempt attempt = new Attempt(first, failures.size(), tries == 0, limit, startNanos);
       try {
         return action.apply(attempt);
       } catch (ConsulException e) {
+        if (e.isThrottled() && awaitRetry(e, attempt.remaining())) {
+          continue;
+        }
         attempt.failed(e);
         if (!isFaultOfAgent(e) || (attempt.writing && e.kind() != Kind.UNREACHABLE)) {
           failures.forEach(e::addSuppressed);
@@ -49,10 +64,26 @@ final class Failover {
     }
   }
 
+  /// Returns false at once if the time does not suffice for the pause and another request.
+  private static boolean awaitRetry(ConsulException refusal, Duration remaining) {
+    long pauseMillis =
+        Math.max(0, refusal.retryAfter().toMillis())
+            + ThreadLocalRandom.current().nextLong(MAX_JITTER_MILLIS / 4, MAX_JITTER_MILLIS);
+    if (remaining.minusMillis(pauseMillis + MAX_JITTER_MILLIS).isNegative()) {
+      return false;
+    }
+    try {
+      Thread.sleep(pauseMillis);
+      return true;
+    } catch (InterruptedException e) {
+      throw ConsulException.interrupted("the pause after status 429", e);
+    }
+  }
+
   private static boolean isFaultOfAgent(ConsulException error) {
     return switch (error.kind()) {
       case UNREACHABLE, TIMEOUT, CONNECTION_LOST, SERVER_ERROR, UNSUPPORTED -> true;
-      case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE -> false;
+      case INTERRUPTED, DENIED, REFUSED, MALFORMED_RESPONSE, NO_INSTANCE -> false;
     };
   }
 
@@ -73,13 +104,15 @@ final class Failover {
   final class Attempt {
     private final int agent;
     private final int number;
+    private final boolean isFirst;
     private final Duration limit;
     private final long startNanos;
     private boolean writing;
 
-    private Attempt(int firstAgent, int number, Duration limit, long startNanos) {
+    private Attempt(int firstAgent, int number, boolean isFirst, Duration limit, long startNanos) {
       this.agent = (firstAgent + number) % addresses.size();
       this.number = number;
+      this.isFirst = isFirst;
       this.limit = limit;
       this.startNanos = startNanos;
     }
@@ -89,7 +122,7 @@ final class Failover {
     }
 
     boolean isFirst() {
-      return number == 0;
+      return isFirst;
     }
 
     /// Returns the time for a request that can be repeated. Half remains for the other agents, in

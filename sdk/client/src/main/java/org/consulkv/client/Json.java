@@ -27,6 +27,10 @@ final class Json {
     this.value = value;
   }
 
+  static Json object(Map<String, Json> fields) {
+    return new Json(fields);
+  }
+
   static Json parse(byte[] text) {
     try (JsonParser parser = FACTORY.createParser(text)) {
       if (parser.nextToken() == null) {

@@ -14,16 +14,22 @@ import java.util.stream.Stream;
 /// Threading: thread-safe.
 public final class Kv {
   private final Transport transport;
-  private final Background background;
+  private final Reads reads;
 
-  Kv(Transport transport, Background background) {
-    this.transport = transport;
-    this.background = background;
+  Kv(Reads reads) {
+    this.transport = reads.transport();
+    this.reads = reads;
+  }
+
+  /// Returns a copy whose reads, watches and configuration bindings have this consistency. It does
+  /// not affect transactions.
+  public Kv withConsistency(Consistency consistency) {
+    return new Kv(reads.with(consistency));
   }
 
   /// Returns the entry of a key, if it exists.
   public Optional<KvEntry> get(String key) {
-    return entry(transport.get(path(key)));
+    return entry(reads.get(path(key)));
   }
 
   /// Returns the value of a key as text, if it exists.
@@ -33,12 +39,12 @@ public final class Kv {
 
   /// Returns the entries whose keys start with the prefix, ordered by key.
   public List<KvEntry> list(String prefix) {
-    return transport.get(prefixPath(prefix) + "?recurse").list(KvEntry::new);
+    return reads.get(prefixPath(prefix) + "?recurse").list(KvEntry::new);
   }
 
   /// Returns the keys that start with the prefix, in order.
   public List<String> keys(String prefix) {
-    return transport.get(prefixPath(prefix) + "?keys").list(Json::text);
+    return reads.get(prefixPath(prefix) + "?keys").list(Json::text);
   }
 
   /// Writes text.
@@ -75,7 +81,7 @@ public final class Kv {
 
   /// The former values of keys. Consul does not support this.
   public KvHistory history() {
-    return new KvHistory(transport);
+    return new KvHistory(reads);
   }
 
   /// Deletes a key if it exists.
@@ -125,21 +131,26 @@ public final class Kv {
 
   /// Returns the health of a key, if it exists. Consul does not support this.
   public Optional<KvHealth> health(String key) {
-    return withHealth().get(healthTarget("kv-health", path(key))).list(KvHealth::of).stream()
+    return reads
+        .requiring(KvBinding.FEATURE)
+        .get(healthTarget("kv-health", path(key)))
+        .list(KvHealth::of)
+        .stream()
         .findFirst();
   }
 
   /// Returns the health of all keys that start with the prefix. Consul does not support this.
   public List<KvHealth> listHealth(String prefix) {
-    return withHealth()
+    return reads
+        .requiring(KvBinding.FEATURE)
         .get(healthTarget("kv-health", prefixPath(prefix)) + "?recurse")
         .list(KvHealth::of);
   }
 
-  /// Returns a view for reading in which a key exists only while all its checks pass. Consul does
+  /// Returns the keys for reads in which a key exists only while all its checks pass. Consul does
   /// not support this.
   public PassingKeys passing() {
-    return new PassingKeys(withHealth(), background);
+    return new PassingKeys(reads.requiring(KvBinding.FEATURE));
   }
 
   private Transport withHealth() {
@@ -175,24 +186,19 @@ public final class Kv {
 
   /// Reports the current entry before it returns, and then each new one from another thread.
   /// Changes in quick succession may be merged.
-  public Subscription watch(String key, Consumer<? super Optional<KvEntry>> listener) {
-    return background.watch(transport, path(key), Kv::entry, listener);
+  public Watch watch(String key, Consumer<? super Optional<KvEntry>> listener) {
+    return reads.watch(path(key), Kv::first, listener);
   }
 
   /// Like [#watch], for all entries whose keys start with the prefix.
-  public Subscription watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
-    return background.watch(
-        transport,
-        prefixPath(prefix) + "?recurse",
-        response -> response.list(KvEntry::new),
-        listener);
+  public Watch watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
+    return reads.watch(prefixPath(prefix) + "?recurse", Kv::entries, listener);
   }
 
   /// Reports the current entries below a prefix before it returns, and then every write once and in
   /// order from another thread, also across reconnections. Consul does not support this.
-  public Subscription stream(String prefix, Consumer<? super KvChanges> listener) {
-    return ChangeStream.ofKeys(transport, prefixPath(prefix) + "?recurse")
-        .start(background, listener);
+  public Watch stream(String prefix, Consumer<? super KvChanges> listener) {
+    return ChangeStream.ofKeys(reads, prefixPath(prefix) + "?recurse").start(listener);
   }
 
   /// Returns the keys of a folder as a record that follows their changes. The component `maxItems`
@@ -244,6 +250,14 @@ public final class Kv {
 
   static Optional<KvEntry> entry(Transport.Response response) {
     return response.list(KvEntry::new).stream().findFirst();
+  }
+
+  static Optional<KvEntry> first(Json list) {
+    return entries(list).stream().findFirst();
+  }
+
+  static List<KvEntry> entries(Json list) {
+    return list.list(KvEntry::new);
   }
 
   static String path(String key) {

@@ -10,10 +10,10 @@ import java.util.Optional;
 ///
 /// Threading: thread-safe.
 public final class KvHistory {
-  private final Transport transport;
+  private final Reads reads;
 
-  KvHistory(Transport transport) {
-    this.transport = transport;
+  KvHistory(Reads reads) {
+    this.reads = reads;
   }
 
   /// One change of a key.
@@ -49,7 +49,7 @@ public final class KvHistory {
   }
 
   private Transport.Response read(String target) {
-    return transport.requiring("the history of keys").get(target);
+    return reads.requiring("the history of keys").get(target);
   }
 
   private static Change change(Json json) {

@@ -13,6 +13,7 @@ public final class Locks {
   /// The end of a lock delay wakes no blocking query.
   private static final Duration LOCK_DELAY_POLL = Duration.ofMillis(500);
 
+  private final Reads reads;
   private final Transport transport;
   private final Background background;
   private final Settings settings;
@@ -34,9 +35,10 @@ public final class Locks {
     void revoked();
   }
 
-  Locks(Transport transport, Background background, Settings settings) {
-    this.transport = transport;
-    this.background = background;
+  Locks(Reads reads, Settings settings) {
+    this.reads = reads;
+    this.transport = reads.transport();
+    this.background = reads.background();
     this.settings = settings;
   }
 
@@ -44,8 +46,7 @@ public final class Locks {
   /// servers require at least 10 seconds.
   public Locks withTtl(Duration ttl) {
     return new Locks(
-        transport,
-        background,
+        reads,
         new Settings(
             Transport.requirePositive("ttl", ttl), settings.lockDelay(), settings.value()));
   }
@@ -57,13 +58,12 @@ public final class Locks {
       throw new IllegalArgumentException(
           "the lock delay must be from 0 to 60 seconds, not " + delay);
     }
-    return new Locks(transport, background, new Settings(settings.ttl(), delay, settings.value()));
+    return new Locks(reads, new Settings(settings.ttl(), delay, settings.value()));
   }
 
   /// Returns a copy that writes this value to the keys that it locks, such as the leader's address.
   public Locks withValue(String value) {
-    return new Locks(
-        transport, background, new Settings(settings.ttl(), settings.lockDelay(), value));
+    return new Locks(reads, new Settings(settings.ttl(), settings.lockDelay(), value));
   }
 
   /// Returns the value that the current holder wrote; empty if the lock is free.

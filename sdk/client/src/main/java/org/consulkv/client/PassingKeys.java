@@ -3,6 +3,7 @@ package org.consulkv.client;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,52 +16,52 @@ public final class PassingKeys {
       Pattern.compile("(?:\\[([^\\]\\s]+)\\]|([^:/\\s]+)):([0-9]{1,5})");
   private static final int MAX_PORT = 65_535;
 
-  private final Transport transport;
-  private final Background background;
+  private final Reads reads;
 
-  /// The transport must require the extension, because Consul would return all keys.
-  PassingKeys(Transport transport, Background background) {
-    this.transport = transport;
-    this.background = background;
+  /// The reads must require the extension, because Consul would return all keys.
+  PassingKeys(Reads reads) {
+    this.reads = reads;
   }
 
   /// Like [Kv#get].
   public Optional<KvEntry> get(String key) {
-    return Kv.entry(transport.get(passing(Kv.path(key))));
+    return Kv.entry(reads.get(passing(Kv.path(key))));
   }
 
   /// Like [Kv#list].
   public List<KvEntry> list(String prefix) {
-    return transport.get(tree(prefix)).list(KvEntry::new);
+    return reads.get(tree(prefix)).list(KvEntry::new);
   }
 
   /// Like [Kv#watch].
-  public Subscription watch(String key, Consumer<? super Optional<KvEntry>> listener) {
-    return background.watch(transport, passing(Kv.path(key)), Kv::entry, listener);
+  public Watch watch(String key, Consumer<? super Optional<KvEntry>> listener) {
+    return reads.watch(passing(Kv.path(key)), Kv::first, listener);
   }
 
   /// Like [Kv#watchPrefix].
-  public Subscription watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
-    return background.watch(
-        transport, tree(prefix), response -> response.list(KvEntry::new), listener);
+  public Watch watchPrefix(String prefix, Consumer<? super List<KvEntry>> listener) {
+    return reads.watch(tree(prefix), Kv::entries, listener);
   }
 
   /// Like [Kv#stream].
-  public Subscription stream(String prefix, Consumer<? super KvChanges> listener) {
-    return ChangeStream.ofKeys(transport, tree(prefix)).start(background, listener);
+  public Watch stream(String prefix, Consumer<? super KvChanges> listener) {
+    return ChangeStream.ofKeys(reads, tree(prefix)).start(listener);
   }
 
   /// Returns a load balancer for the keys below a prefix whose values have the form `host:port`. It
   /// ignores other keys, such as folders. An instance has the prefix as its name and the key as its
   /// id.
   public LoadBalancer balancer(String prefix) {
-    Transport.requireText("the prefix", prefix);
-    return new LoadBalancer(listener ->
-        watchPrefix(
-            prefix,
-            entries ->
-                listener.accept(
-                    entries.stream().flatMap(entry -> instance(prefix, entry).stream()).toList())));
+    return balancer(prefix, LoadBalancer.Options.DEFAULT);
+  }
+
+  /// Like [#balancer(String)], with other options. All keys have the weight 1, and no zone.
+  public LoadBalancer balancer(String prefix, LoadBalancer.Options options) {
+    Function<Json, List<ServiceInstance>> parse =
+        json ->
+            Kv.entries(json).stream().flatMap(entry -> instance(prefix, entry).stream()).toList();
+    String target = tree(Transport.requireText("the prefix", prefix));
+    return new LoadBalancer(prefix, new QueryWatch<>(reads, target, parse), options);
   }
 
   private static Optional<ServiceInstance> instance(String prefix, KvEntry entry) {

@@ -1,7 +1,5 @@
 package org.consulkv.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
@@ -11,16 +9,18 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads the certificates and keys of the agent's responses. The module `base` has similar code,
-/// but needs Java 25.
+/// Reads certificates and keys. The module `base` has similar code, but needs Java 25.
 final class Pem {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (EC |RSA )?PRIVATE KEY-----([^-]+)-----END");
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END");
   private static final int SEQUENCE = 0x30;
   private static final int OCTET_STRING = 0x04;
 
@@ -28,13 +28,21 @@ final class Pem {
 
   /// Returns at least one certificate.
   static List<X509Certificate> certificates(String pem) throws CertificateException {
-    var found =
-        CertificateFactory.getInstance("X.509")
-            .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8)));
+    List<X509Certificate> found = anyCertificates(pem);
     if (found.isEmpty()) {
       throw new CertificateException("no certificate");
     }
-    return found.stream().map(X509Certificate.class::cast).toList();
+    return found;
+  }
+
+  /// Skips keys and other text.
+  static List<X509Certificate> anyCertificates(String pem) throws CertificateException {
+    List<X509Certificate> found = new ArrayList<>();
+    for (Matcher block = CERTIFICATE.matcher(pem); block.find(); ) {
+      var der = new ByteArrayInputStream(Base64.getMimeDecoder().decode(block.group(1)));
+      found.add((X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(der));
+    }
+    return List.copyOf(found);
   }
 
   /// Java reads only PKCS #8, so keys in SEC 1 and PKCS #1 are wrapped in it (RFC 5208, section 5).

@@ -23,23 +23,18 @@ public final class ServiceIdentity implements AutoCloseable {
   private final Subscription leafWatch;
   private volatile PeerTrustManager.@Nullable Roots roots;
 
-  ServiceIdentity(Transport transport, Background background, String service) {
+  ServiceIdentity(Reads reads, String service) {
     String leaf =
         "/v1/agent/connect/ca/leaf/"
             + Transport.encode(Transport.requireText("the service", service));
-    this.transport = transport;
+    this.transport = reads.transport();
     this.service = service;
     keys = new LeafKeyManager();
     rootsWatch =
-        background.watch(
-            transport,
-            "/v1/agent/connect/ca/roots",
-            response -> PeerTrustManager.Roots.of(response.json()),
-            newer -> roots = newer);
+        reads.watch(
+            "/v1/agent/connect/ca/roots", PeerTrustManager.Roots::of, newer -> roots = newer);
     try {
-      leafWatch =
-          background.watch(
-              transport, leaf, response -> LeafKeyManager.Leaf.of(response.json()), keys::update);
+      leafWatch = reads.watch(leaf, LeafKeyManager.Leaf::of, keys::update);
     } catch (RuntimeException e) {
       rootsWatch.close();
       throw e;

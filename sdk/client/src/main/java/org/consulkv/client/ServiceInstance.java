@@ -15,6 +15,7 @@ import java.util.Map;
 /// @param ports its ports by name; empty if it has only one
 /// @param region the region in which it runs; may be empty
 /// @param zone its zone in the region; may be empty
+/// @param weight its share of the calls relative to other instances, from 1 to 65535
 public record ServiceInstance(
     String name,
     String id,
@@ -24,9 +25,15 @@ public record ServiceInstance(
     Map<String, String> meta,
     Map<String, Integer> ports,
     String region,
-    String zone) {
+    String zone,
+    int weight) {
+  static final int MAX_WEIGHT = 65_535;
+
   /// Copies the tags, the metadata and the ports.
   public ServiceInstance {
+    if (weight < 1 || weight > MAX_WEIGHT) {
+      throw new IllegalArgumentException("the weight must be from 1 to 65535, not " + weight);
+    }
     tags = List.copyOf(tags);
     meta = Map.copyOf(meta);
     ports = Map.copyOf(ports);
@@ -35,32 +42,38 @@ public record ServiceInstance(
   /// Returns an instance whose id consists of its name, host and port.
   public static ServiceInstance of(String name, String host, int port) {
     String id = name + "-" + host + "-" + port;
-    return new ServiceInstance(name, id, host, port, List.of(), Map.of(), Map.of(), "", "");
+    return new ServiceInstance(name, id, host, port, List.of(), Map.of(), Map.of(), "", "", 1);
   }
 
   /// Returns a copy with this id.
   public ServiceInstance withId(String id) {
-    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone, weight);
   }
 
   /// Returns a copy with these tags.
   public ServiceInstance withTags(String... tags) {
-    return new ServiceInstance(name, id, host, port, List.of(tags), meta, ports, region, zone);
+    return new ServiceInstance(
+        name, id, host, port, List.of(tags), meta, ports, region, zone, weight);
   }
 
   /// Returns a copy with this metadata.
   public ServiceInstance withMeta(Map<String, String> meta) {
-    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone, weight);
   }
 
   /// Returns a copy with these named ports. To register it, one of them must equal [#port].
   public ServiceInstance withPorts(Map<String, Integer> ports) {
-    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone, weight);
   }
 
   /// Returns a copy with this locality.
   public ServiceInstance withLocality(String region, String zone) {
-    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone);
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone, weight);
+  }
+
+  /// Returns a copy with this weight.
+  public ServiceInstance withWeight(int weight) {
+    return new ServiceInstance(name, id, host, port, tags, meta, ports, region, zone, weight);
   }
 
   /// Returns an address such as `http://10.0.0.1:8080/`.

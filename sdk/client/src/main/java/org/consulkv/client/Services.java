@@ -1,12 +1,8 @@
 package org.consulkv.client;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,149 +11,66 @@ import java.util.stream.Stream;
 ///
 /// Threading: thread-safe.
 public final class Services {
-  private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+  private final Reads reads;
 
-  private final Transport transport;
-  private final Background background;
-
-  Services(Transport transport, Background background) {
-    this.transport = transport;
-    this.background = background;
+  Services(Reads reads) {
+    this.reads = reads;
   }
 
-  /// Registers an instance that is healthy while this process runs, with a TTL of 15 seconds.
-  /// Closing the result deregisters it.
-  public Subscription register(ServiceInstance instance) {
-    return register(instance, DEFAULT_TTL, () -> true);
+  /// Returns a copy whose reads, watches and balancers have this consistency.
+  public Services withConsistency(Consistency consistency) {
+    return new Services(reads.with(consistency));
   }
 
-  /// Registers an instance and sends three heartbeats per TTL. If the agent loses the instance, it
-  /// is registered again; if the agent fails, an instance with a host moves to the next one. The
-  /// agent removes an instance that was critical for ten minutes. Closing the result deregisters
-  /// it.
+  /// Registers an instance that is healthy while this process runs, with
+  /// [Registration.Options#DEFAULT].
+  public Registration register(ServiceInstance instance) {
+    return register(instance, Registration.Options.DEFAULT);
+  }
+
+  /// Registers an instance until you close the result. If the agent loses the instance, it is
+  /// registered again; if the agent fails, an instance with a host moves to the next one. The agent
+  /// removes an instance that was critical for ten minutes.
   ///
-  /// @param healthy called for each heartbeat; if it throws, none is sent
-  public Subscription register(ServiceInstance instance, Duration ttl, BooleanSupplier healthy) {
-    Duration interval = Transport.requirePositive("ttl", ttl).dividedBy(3);
-    String id = Transport.encode(Transport.requireText("the id", instance.id()));
-    // An instance without a host has the address of its agent.
-    Transport agents = instance.host().isEmpty() ? transport.firstAgent() : transport.independent();
-    String initial = status(healthy);
-    agents.onOneAgent(agent -> define(agent, instance, ttl, initial));
-    return background.repeat(
-        "heartbeat",
-        task -> {
-          task.pause(interval);
-          task.deliver(() -> {
-            String status = status(healthy);
-            agents.onOneAgent(agent -> {
-              if (!heartbeat(agent, id, status)) {
-                define(agent, instance, ttl, status);
-              }
-            });
-          });
-        },
-        () -> {
-          Transport.Response response =
-              agents.currentAgent().put("/v1/agent/service/deregister/" + id, Transport.NO_BODY);
-          if (response.status() != 404) {
-            response.requireOk();
-          }
-        });
+  /// If no agent is available, this reports that to the client's error handler, returns, and keeps
+  /// trying in the background; see [Registration#isRegistered].
+  ///
+  /// @throws ConsulException if the agent refuses the instance or the token
+  public Registration register(ServiceInstance instance, Registration.Options options) {
+    var registration =
+        new ServiceRegistration(reads.transport(), reads.background(), instance, options);
+    reads.background().registrations().add(registration);
+    return registration;
   }
 
   /// Returns the instances that pass all their checks and have all these tags.
   public List<ServiceInstance> healthy(String service, String... tags) {
-    return instances(transport.get(target(service, tags)));
+    return reads.get(target(service, tags)).list(Services::instance);
   }
 
   /// Reports the healthy instances with all these tags before it returns, and then each change from
   /// another thread.
-  public Subscription watch(
+  public Watch watch(
       String service, Consumer<? super List<ServiceInstance>> listener, String... tags) {
-    return background.watch(transport, target(service, tags), Services::instances, listener);
+    return reads.watch(target(service, tags), Services::instances, listener);
   }
 
   /// Reports the healthy instances with all these tags before it returns, and then those that come,
   /// change or go, from another thread and also across reconnections. Unlike with [#watch], the
   /// other instances are not sent again. It needs consul-kv 1.1.
-  public Subscription stream(
-      String service, Consumer<? super ServiceChanges> listener, String... tags) {
-    return ChangeStream.ofInstances(transport, target(service, tags) + "&changes")
-        .start(background, listener);
+  public Watch stream(String service, Consumer<? super ServiceChanges> listener, String... tags) {
+    return ChangeStream.ofInstances(reads, target(service, tags)).start(listener);
   }
 
   /// Returns a load balancer for the healthy instances with all these tags.
   public LoadBalancer balancer(String service, String... tags) {
-    return new LoadBalancer(listener -> watch(service, listener, tags));
+    return balancer(service, LoadBalancer.Options.DEFAULT, tags);
   }
 
-  /// Returns false if the agent does not know the instance.
-  private static boolean heartbeat(Transport agent, String id, String status) {
-    try {
-      agent
-          .put("/v1/agent/check/update/service:" + id, Json.write(Map.of("Status", status)))
-          .requireOk();
-      return true;
-    } catch (ConsulException e) {
-      // The status for an unknown check depends on the version of Consul.
-      if (e.status() == 404 || e.status() == 500) {
-        return false;
-      }
-      throw e;
-    }
-  }
-
-  private static void define(
-      Transport agent, ServiceInstance instance, Duration ttl, String status) {
-    Map<String, String> check =
-        Map.of(
-            "TTL",
-            Transport.format(ttl),
-            "Status",
-            status,
-            "DeregisterCriticalServiceAfter",
-            "10m");
-    Map<String, Object> service =
-        new HashMap<>(
-            Map.of(
-                "ID",
-                instance.id(),
-                "Name",
-                instance.name(),
-                "Address",
-                instance.host(),
-                "Tags",
-                instance.tags(),
-                "Meta",
-                instance.meta(),
-                "Check",
-                check));
-    // Older releases of Consul refuse Ports and Locality, even if they are empty.
-    if (instance.ports().isEmpty()) {
-      service.put("Port", instance.port());
-    } else {
-      service.put("Ports", namedPorts(instance));
-    }
-    if (!instance.region().isEmpty() || !instance.zone().isEmpty()) {
-      service.put("Locality", Map.of("Region", instance.region(), "Zone", instance.zone()));
-    }
-    agent.put("/v1/agent/service/register", Json.write(service)).requireOk();
-  }
-
-  private static List<Map<String, Object>> namedPorts(ServiceInstance instance) {
-    List<Map<String, Object>> ports = new ArrayList<>();
-    boolean hasDefault = false;
-    for (Map.Entry<String, Integer> port : new TreeMap<>(instance.ports()).entrySet()) {
-      boolean isDefault = !hasDefault && port.getValue() == instance.port();
-      hasDefault |= isDefault;
-      ports.add(Map.of("Name", port.getKey(), "Port", port.getValue(), "Default", isDefault));
-    }
-    return ports;
-  }
-
-  private static String status(BooleanSupplier healthy) {
-    return healthy.getAsBoolean() ? "passing" : "critical";
+  /// Like [#balancer(String, String...)], with other options.
+  public LoadBalancer balancer(String service, LoadBalancer.Options options, String... tags) {
+    return new LoadBalancer(
+        service, new QueryWatch<>(reads, target(service, tags), Services::instances), options);
   }
 
   private static String target(String service, String... tags) {
@@ -167,13 +80,14 @@ public final class Services {
         + Stream.of(tags).map(tag -> "&tag=" + Transport.encode(tag)).collect(Collectors.joining());
   }
 
-  private static List<ServiceInstance> instances(Transport.Response response) {
-    return response.list(Services::instance);
+  private static List<ServiceInstance> instances(Json list) {
+    return list.list(Services::instance);
   }
 
   static ServiceInstance instance(Json health) {
     Json service = health.get("Service");
     String host = service.get("Address").text();
+    long weight = service.get("Weights").get("Passing").number();
     Map<String, Integer> ports = new HashMap<>();
     for (Json port : service.get("Ports").list(each -> each)) {
       ports.put(port.get("Name").text(), (int) port.get("Port").number());
@@ -187,6 +101,7 @@ public final class Services {
         service.get("Meta").strings(),
         ports,
         service.get("Locality").get("Region").text(),
-        service.get("Locality").get("Zone").text());
+        service.get("Locality").get("Zone").text(),
+        (int) Math.max(1, Math.min(weight, ServiceInstance.MAX_WEIGHT)));
   }
 }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -14,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +26,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.consulkv.client.ConsulException.Kind;
-import org.jspecify.annotations.Nullable;
 
 /// Sends requests to the agents. Its variants, such as [#firstAgent], share its connections and are
 /// closed with it.
@@ -33,26 +35,38 @@ import org.jspecify.annotations.Nullable;
 /// Threading: thread-safe.
 final class Transport implements AutoCloseable {
   static final byte[] NO_BODY = {};
+  static final String NDJSON = "application/x-ndjson";
+
+  /// These routes use status 429 for their result.
+  private static final Pattern HEALTH_ROUTE =
+      Pattern.compile("/v1/(agent|operator/autopilot)/health.*");
+
+  private static final long RECENT_CONTACT_MILLIS = 1000;
 
   private final Failover failover;
 
   /// The extension of consul-kv that the requests need; empty for none.
   private final String extension;
 
-  private final String token;
-  private final String datacenter;
+  private final Credentials credentials;
+
+  /// The datacenter, namespace and partition, as parameters of a query.
+  private final Map<String, String> scope;
+
   private final Duration timeout;
   private final HttpClient http;
   private final boolean ownsHttp;
   private final Set<Runnable> cancellations;
   private final AtomicBoolean closed;
 
+  /// @param ownsHttp whether closing this object stops the HTTP client
   Transport(
       List<URI> addresses,
-      String token,
-      String datacenter,
+      Credentials credentials,
+      Map<String, String> scope,
       Duration timeout,
-      @Nullable HttpClient http) {
+      HttpClient http,
+      boolean ownsHttp) {
     this.failover =
         new Failover(
             addresses.stream()
@@ -60,11 +74,11 @@ final class Transport implements AutoCloseable {
                 .distinct()
                 .toList());
     this.extension = "";
-    this.token = token;
-    this.datacenter = datacenter;
+    this.credentials = credentials;
+    this.scope = scope;
     this.timeout = timeout;
-    this.ownsHttp = http == null;
-    this.http = http == null ? newHttpClient(timeout, failover.addresses().size()) : http;
+    this.ownsHttp = ownsHttp;
+    this.http = http;
     this.cancellations = ConcurrentHashMap.newKeySet();
     this.closed = new AtomicBoolean();
   }
@@ -72,23 +86,13 @@ final class Transport implements AutoCloseable {
   private Transport(Transport base, Failover failover, String extension, Duration timeout) {
     this.failover = failover;
     this.extension = extension;
-    this.token = base.token;
-    this.datacenter = base.datacenter;
+    this.credentials = base.credentials;
+    this.scope = base.scope;
     this.timeout = timeout;
     this.ownsHttp = false;
     this.http = base.http;
     this.cancellations = base.cancellations;
     this.closed = base.closed;
-  }
-
-  /// Only a timeout of connecting proves that a write has not reached a machine that is down.
-  private static HttpClient newHttpClient(Duration timeout, int agents) {
-    HttpClient.Builder http = HttpClient.newBuilder();
-    if (agents > 1) {
-      http.connectTimeout(
-          Duration.ofNanos(Math.max(1, TimeUnit.NANOSECONDS.convert(timeout) / agents)));
-    }
-    return http.build();
   }
 
   /// A response with a status below 500. The methods that read its body throw if it is an error.
@@ -103,7 +107,8 @@ final class Transport implements AutoCloseable {
 
     void requireOk() {
       if (status() / 100 != 2) {
-        throw new ConsulException(status(), describe(raw.request()), new String(raw.body(), UTF_8));
+        throw new ConsulException(
+            status(), describe(raw.request()), new String(raw.body(), UTF_8), raw.headers());
       }
       if (raw.headers().firstValue("Content-Type").orElse("").startsWith("text/html")
           && !raw.request().method().equals("GET")) {
@@ -122,17 +127,82 @@ final class Transport implements AutoCloseable {
       return Json.parse(raw.body());
     }
 
+    <T> List<T> list(Function<Json, T> convert) {
+      return Json.parse(listBody()).list(convert);
+    }
+
     /// Status 404 is an empty list only with an index: otherwise it comes from a proxy or a wrong
     /// address.
-    <T> List<T> list(Function<Json, T> convert) {
-      return status() == 404 && raw.headers().firstValue("X-Consul-Index").isPresent()
-          ? List.of()
-          : json().list(convert);
+    byte[] listBody() {
+      if (status() == 404 && !header("X-Consul-Index").isEmpty()) {
+        return new byte[] {'[', ']'};
+      }
+      requireOk();
+      return raw.body();
+    }
+
+    boolean isEmptyList() {
+      byte[] body = listBody();
+      return body.length < 8 && new String(body, UTF_8).strip().equals("[]");
+    }
+
+    boolean hasLeader() {
+      return !header("X-Consul-KnownLeader").equals("false");
+    }
+
+    /// A server still names its leader for some time after that has failed.
+    boolean hasRecentLeader() {
+      return hasLeader()
+          && raw.headers().firstValueAsLong("X-Consul-LastContact").orElse(0)
+              < RECENT_CONTACT_MILLIS;
+    }
+
+    boolean isFromStaleRead() {
+      return hasParameter("stale") || header("X-Consul-Effective-Consistency").equals("stale");
+    }
+
+    /// Returns the end of a message about missing data, if access control may be the reason;
+    /// otherwise nothing. Agents report filtering only to callers with a token. They deny a single
+    /// key openly.
+    String hiddenNote() {
+      if (header("X-Consul-Results-Filtered-By-ACLs").equals("true")) {
+        return "; access control hid data that the token may not read";
+      }
+      boolean isList =
+          hasParameter("recurse|keys") || raw.request().uri().getRawPath().contains("/v1/health/");
+      return isList
+              && raw.request().headers().firstValue("X-Consul-Token").isEmpty()
+              && header("X-Consul-Default-ACL-Policy").equals("deny")
+          ? "; access control may hide data, because the client has no token: set CONSUL_HTTP_TOKEN"
+              + " or CONSUL_HTTP_TOKEN_FILE"
+          : "";
+    }
+
+    private boolean hasParameter(String names) {
+      return ("&" + raw.request().uri().getRawQuery() + "&").matches(".*&(" + names + ")&.*");
+    }
+
+    private String header(String name) {
+      return raw.headers().firstValue(name).orElse("");
     }
   }
 
   Duration timeout() {
     return timeout;
+  }
+
+  Credentials credentials() {
+    return credentials;
+  }
+
+  /// The address of the agent that gets the next request.
+  String address() {
+    return failover.current();
+  }
+
+  /// Directs later calls to another agent than the one that sent this response.
+  void leaveAgentOf(Response response) {
+    failover.leave(address -> response.raw().request().uri().toString().startsWith(address + "/"));
   }
 
   boolean hasSeveralAgents() {
@@ -150,8 +220,9 @@ final class Transport implements AutoCloseable {
     return with(failover.addresses().subList(0, 1), timeout);
   }
 
-  Transport currentAgent() {
-    return with(List.of(failover.current()), timeout);
+  /// Returns a variant for one agent, with another timeout.
+  Transport at(String address, Duration limit) {
+    return with(List.of(address), limit);
   }
 
   /// Returns a variant that changes its agent only if its own requests fail.
@@ -169,7 +240,7 @@ final class Transport implements AutoCloseable {
     failover.call(
         timeout,
         attempt -> {
-          requests.accept(with(List.of(attempt.address()), attempt.share()));
+          requests.accept(at(attempt.address(), attempt.share()));
           return true;
         });
   }
@@ -212,7 +283,8 @@ final class Transport implements AutoCloseable {
     HttpRequest request =
         request(address, target).method(method, BodyPublishers.ofByteArray(body)).build();
     Response response = new Response(exchange(request, BodyHandlers.ofByteArray(), limit));
-    if (response.status() >= 500) {
+    if (response.status() >= 500
+        || (response.status() == 429 && !HEALTH_ROUTE.matcher(target).matches())) {
       response.requireOk();
     }
     return response;
@@ -246,13 +318,25 @@ final class Transport implements AutoCloseable {
   /// Uses HTTP/1.1, also with the caller's own client: a request that times out then closes its
   /// connection. With HTTP/2, the retry would use the same connection, which may be dead.
   HttpRequest.Builder request(String address, String target) {
-    boolean local = datacenter.isEmpty() || target.startsWith("/v1/agent/");
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(
-                URI.create(
-                    address + (local ? target : withQuery(target, "dc=" + encode(datacenter)))))
-            .version(HttpClient.Version.HTTP_1_1);
-    return token.isEmpty() ? request : request.header("X-Consul-Token", token);
+    String scoped = target;
+    for (Map.Entry<String, String> parameter : scope.entrySet()) {
+      if (!parameter.getValue().isEmpty()
+          && !(parameter.getKey().equals("dc") && target.startsWith("/v1/agent/"))) {
+        scoped = withQuery(scoped, parameter.getKey() + "=" + encode(parameter.getValue()));
+      }
+    }
+    return credentials.addTo(
+        HttpRequest.newBuilder(URI.create(address + scoped)).version(HttpClient.Version.HTTP_1_1));
+  }
+
+  /// Sends a request without a timeout. The caller must cancel it.
+  <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
+    requireOpen();
+    return http.sendAsync(request, handler);
+  }
+
+  static boolean isStream(HttpHeaders headers) {
+    return headers.firstValue("Content-Type").orElse("").startsWith(NDJSON);
   }
 
   <T> HttpResponse<T> exchange(HttpRequest request, BodyHandler<T> handler, Duration limit) {
@@ -344,6 +428,12 @@ final class Transport implements AutoCloseable {
     return value;
   }
 
+  static void requireNotNegative(String name, Duration value) {
+    if (value.isNegative()) {
+      throw new IllegalArgumentException(name + " must not be negative, but is " + value);
+    }
+  }
+
   static String requireText(String name, String value) {
     if (value.isEmpty()) {
       throw new IllegalArgumentException(name + " must not be empty");
@@ -351,7 +441,7 @@ final class Transport implements AutoCloseable {
     return value;
   }
 
-  private static String withQuery(String target, String parameters) {
+  static String withQuery(String target, String parameters) {
     return target + (target.contains("?") ? "&" : "?") + parameters;
   }
 }

@@ -119,7 +119,7 @@ class ConsulClientTest {
             200,
             Kind.MALFORMED_RESPONSE)
         .forEach((status, kind) -> {
-          respond(status, "<html>");
+          respond(status, "<html>", "Retry-After", "3600");
           assertFails(kind, () -> client.kv().get("a"));
         });
     responses.add(HttpExchange::close);
@@ -166,6 +166,7 @@ class ConsulClientTest {
     respondWithKey(9);
     respondWithKey(9);
     respond(500, "No cluster leader");
+    respondWithKey(3); // a stale read, which must not go back
     respondWithKey(3);
     respondWithKey(4);
     BlockingQueue<Long> seen = new LinkedBlockingQueue<>();
@@ -182,8 +183,8 @@ class ConsulClientTest {
             });
     assertThat(List.of(seen.take(), seen.take(), seen.take())).containsExactly(9L, 3L, 4L);
     assertThat(errors).hasSize(2);
-    assertThat(List.copyOf(requests).subList(3, 5))
-        .containsExactly("GET /v1/kv/a", "GET /v1/kv/a?index=3&wait=55000ms");
+    assertThat(List.copyOf(requests).subList(3, 6))
+        .containsExactly("GET /v1/kv/a?stale", "GET /v1/kv/a", "GET /v1/kv/a?index=3&wait=55000ms");
   }
 
   @Test

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.Timeout;
 class FailoverTest {
   private static final String KEY = "[{'Key':'a','Session':'s','ModifyIndex':7}]";
 
+  private static final Registration.Options NO_DRAIN =
+      Registration.Options.DEFAULT.withDrain(Duration.ZERO);
+
   private final ScriptedAgent first = new ScriptedAgent();
   private final ScriptedAgent second = new ScriptedAgent();
   private final ConsulClient.Builder builder =
@@ -92,7 +95,6 @@ class FailoverTest {
     for (Runnable call :
         List.<Runnable>of(
             () -> client.request("PUT", "/v1/agent/leave", ""),
-            () -> client.services().register(ServiceInstance.of("web", "", 80)),
             () -> client.kv().put("a", "1", probe),
             () -> client.kv().bind("a", KvBinding.check("disk")),
             () ->
@@ -101,6 +103,9 @@ class FailoverTest {
                     .transaction(List.of(), List.of(), List.of(KvOperation.bind("a", probe))))) {
       assertFails(Kind.UNREACHABLE, call);
     }
+    assertThat(
+            client.services().register(ServiceInstance.of("web", "", 80), NO_DRAIN).isRegistered())
+        .isFalse();
     assertThat(second.requests).isEmpty();
   }
 
@@ -143,17 +148,19 @@ class FailoverTest {
 
   @Test
   void aServiceMovesAndIsDeregisteredWhereItIs() throws InterruptedException {
-    first.answer(200, "").answer(503, "stopping");
-    second.answer(404, "").answer(200, "");
+    first.answer(200, "").answer(200, "").answer(503, "stopping").answer(200, "");
+    second.answer(200, "").answer(200, "");
     second.responses.add(exchange -> {}); // hangs
     second.answer(200, "");
     Subscription web =
         client
             .services()
-            .register(ServiceInstance.of("web", "10.0.0.7", 80), Duration.ofMillis(30), () -> true);
-    assertThat(second.requests.take()).contains("/check/update/");
+            .register(
+                ServiceInstance.of("web", "10.0.0.7", 80), NO_DRAIN.withTtl(Duration.ofMillis(30)));
     assertThat(second.requests.take()).contains("/service/register");
+    assertThat(second.requests.take()).contains("/check/update/", "?presence");
     assertThat(second.requests.take()).contains("/check/update/");
+    assertThat(first.requests).last().asString().contains("/service/deregister/");
     web.close();
     assertThat(second.requests.take()).contains("/service/deregister/");
   }

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TransportTest {
@@ -19,7 +20,12 @@ class TransportTest {
     URI address = URI.create("https://localhost");
     try (var transport =
         new Transport(
-            List.of(address), "", "", Duration.ofSeconds(1), HttpClient.newHttpClient())) {
+            List.of(address),
+            new Credentials("", null, "", error -> {}),
+            Map.of(),
+            Duration.ofSeconds(1),
+            HttpClient.newHttpClient(),
+            false)) {
       assertThat(transport.request(address.toString(), "/v1/kv/a").build().version())
           .contains(HttpClient.Version.HTTP_1_1);
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.KvEntry;
+import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +24,11 @@ class ConsulExtensionTest {
   static void fixture(ConsulClient client) {
     client.kv().put("fixture", "1");
     for (String name : List.of("db", "cache")) {
-      client.services().register(ServiceInstance.of(name, "", 1), Duration.ofHours(1), () -> true);
+      client
+          .services()
+          .register(
+              ServiceInstance.of(name, "", 1),
+              Registration.Options.DEFAULT.withTtl(Duration.ofHours(1)).withDrain(Duration.ZERO));
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.LoadBalancer;
+import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceChanges;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.client.Subscription;
@@ -77,7 +78,9 @@ class ServicesTest {
   @Test
   void heartbeatsReportHealthAndRestoreALostRegistration(ConsulClient client) {
     AtomicBoolean healthy = new AtomicBoolean();
-    client.services().register(TWO, SHORT_TTL, healthy::get);
+    client
+        .services()
+        .register(TWO, Registration.Options.DEFAULT.withTtl(SHORT_TTL).withHealth(healthy::get));
     assertThat(client.request("GET", "/v1/agent/checks", "")).contains("critical");
     healthy.set(true);
     Await.until(() -> client.services().healthy("web").contains(TWO));

@@ -1,0 +1,20 @@
+package org.consulkv.client;
+
+/// How current the result of a read must be.
+public enum Consistency {
+  /// A read needs a leader. Without one, a [Watch] uses stale data.
+  DEFAULT,
+  /// The leader confirms its leadership for each read. A [Watch] does not start without a leader.
+  CONSISTENT,
+  /// Any server answers, also without a leader, and a client agent may give its last known answer.
+  /// A stream treats this as [#DEFAULT].
+  STALE;
+
+  String apply(String target) {
+    return switch (this) {
+      case DEFAULT -> target;
+      case CONSISTENT -> Transport.withQuery(target, "consistent");
+      case STALE -> Transport.withQuery(target, "stale");
+    };
+  }
+}

@@ -1,0 +1,152 @@
+package org.consulkv.client;
+
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.consulkv.client.ConsulException.Kind;
+
+/// The open requests by which an agent notices that this process has died.
+///
+/// The agent makes the check critical when the client closes the last presence request. So no
+/// timeout may close one: an agent that is silent may only be paused, and would then take a living
+/// instance out of discovery. A request is closed only after the agent has accepted a newer one, or
+/// when the instance has left that agent.
+///
+/// Silence can also mean a dead connection. If heartbeats succeed while the newest request is
+/// silent, another one is opened beside it, up to a limit. Beyond that, heartbeats alone apply.
+///
+/// Consul takes the request for an ordinary heartbeat. It is not asked again until the agent may
+/// have been replaced.
+///
+/// Threading: guarded by its own lock; the HTTP client's threads write only to volatile fields.
+@SuppressWarnings("FutureReturnValueIgnored") // the callbacks do not throw
+final class Presence {
+  private static final int MAX_REQUESTS = 4;
+
+  /// Three of the agent's intervals between lines.
+  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /// Limits the wait for a response. A request that ends sooner is reopened with a backoff.
+  private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Runnable wake;
+
+  /// The oldest first.
+  private final List<Request> requests = new ArrayList<>();
+
+  private volatile boolean unsupported;
+
+  /// @param wake called when a request ends, and when one is accepted late
+  Presence(Runnable wake) {
+    this.wake = wake;
+  }
+
+  /// Opens a request if necessary. Call it after a successful heartbeat with this target and body.
+  synchronized void maintain(Transport agent, String target, byte[] body) {
+    requests.removeIf(request -> request.response.isDone());
+    List<Request> open = at(agent.address());
+    if (!unsupported && open.size() < MAX_REQUESTS && open.stream().allMatch(Request::isSilent)) {
+      Request request = new Request(agent, target, body);
+      requests.add(request);
+      request.awaitAnswer();
+    }
+    List<Request> older = new ArrayList<>();
+    for (Request request : at(agent.address())) {
+      if (request.accepted && !request.response.isDone()) {
+        older.forEach(this::cancel);
+      }
+      older.add(request);
+    }
+  }
+
+  /// Throws if the newest request has ended right after its start.
+  synchronized void requireStable() {
+    if (requests.isEmpty() || !requests.get(requests.size() - 1).response.isDone()) {
+      return;
+    }
+    Request ended = requests.remove(requests.size() - 1);
+    if (!unsupported && System.nanoTime() - ended.openedNanos < SETTLE_NANOS) {
+      String reason =
+          ended
+              .response
+              .handle((done, error) ->
+                  error == null ? "status " + done.statusCode() : error.getMessage())
+              .join();
+      throw new ConsulException(
+          Kind.CONNECTION_LOST, "the presence request ended at once: " + reason, null);
+    }
+  }
+
+  void forgetLackOfSupport() {
+    unsupported = false;
+  }
+
+  /// Closes the requests to an agent.
+  synchronized void close(String address) {
+    at(address).forEach(this::cancel);
+  }
+
+  private List<Request> at(String address) {
+    return requests.stream().filter(request -> request.address.equals(address)).toList();
+  }
+
+  private void cancel(Request request) {
+    requests.remove(request);
+    request.response.cancel(true);
+  }
+
+  private final class Request {
+    private final String address;
+    private final long openedNanos = System.nanoTime();
+    private final CountDownLatch answered = new CountDownLatch(1);
+    private final CompletableFuture<HttpResponse<Void>> response;
+    private volatile long heardNanos = openedNanos;
+    private volatile boolean accepted;
+    private volatile boolean late;
+
+    Request(Transport agent, String target, byte[] body) {
+      address = agent.address();
+      response =
+          agent.sendAsync(
+              agent
+                  .request(address, target + "?presence")
+                  .PUT(BodyPublishers.ofByteArray(body))
+                  .build(),
+              this::receive);
+      response.whenComplete((done, error) -> {
+        answered.countDown();
+        if (!unsupported) {
+          wake.run();
+        }
+      });
+    }
+
+    private HttpResponse.BodySubscriber<Void> receive(HttpResponse.ResponseInfo head) {
+      accepted = head.statusCode() == 200 && Transport.isStream(head.headers());
+      unsupported = head.statusCode() == 200 && !accepted;
+      answered.countDown();
+      if (late) {
+        wake.run(); // the agent has just applied a status that may be old
+      }
+      return BodySubscribers.ofByteArrayConsumer(data -> heardNanos = System.nanoTime());
+    }
+
+    /// Waits briefly, so that a later heartbeat does not overtake the status of this request.
+    void awaitAnswer() {
+      try {
+        late = !answered.await(SETTLE_NANOS, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    boolean isSilent() {
+      return System.nanoTime() - heardNanos > SILENCE_NANOS;
+    }
+  }
+}

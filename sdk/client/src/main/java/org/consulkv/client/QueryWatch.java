@@ -1,0 +1,243 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the result of a read with blocking queries.
+///
+/// The watch is either current or stale:
+///
+/// - **Current.** It sends blocking queries with the consistency of its [Reads]. It becomes stale
+///   when one fails, or when an answer says that there is no leader.
+/// - **Stale.** It sends short blocking queries with `?stale`, which servers answer without a
+///   leader, and client agents without servers. When an answer reports a leader, the watch tries an
+///   ordinary read, and is current again if that succeeds. Otherwise it asks the next agent.
+///
+/// Invariant: the result of a stale read is never delivered if its index is lower than that of the
+/// last result, including one from the state directory. Only the leader can say that the index has
+/// gone back, as in a new cluster. An equal index is accepted, because a client agent corrects its
+/// last known answers without changing their index.
+///
+/// Threading: the constructor reads the first result, and the task all others; any thread may read
+/// the state or save it.
+final class QueryWatch<T> implements Watch {
+  private static final Duration WAIT = Duration.ofSeconds(55);
+
+  /// An agent that hangs, and a new token, are noticed only after the wait.
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(10);
+
+  /// The return of a leader changes no index, so it is noticed only after the wait.
+  private static final Duration STALE_WAIT = Duration.ofSeconds(1);
+
+  /// Paces an agent that answers at once without news.
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+
+  private final Reads reads;
+  private final Transport transport;
+  private final String target;
+  private final Function<Json, T> parse;
+
+  /// False for the data of the agent itself, which has no stale form and may contain private keys.
+  private final boolean isReplicated;
+
+  private volatile @Nullable Result result;
+  private volatile @Nullable T value;
+  private volatile @Nullable Subscription task;
+  private volatile boolean stale;
+  private @Nullable T savedValue; // guarded by this object's lock
+
+  /// The index to wait behind; 0 for a read that does not wait.
+  private long index;
+
+  private String token;
+
+  /// @param hiddenNote the end of a message about missing data; see [Transport.Response#hiddenNote]
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  record Result(long index, byte[] body, String hiddenNote) {}
+
+  /// Reads the first result.
+  QueryWatch(Reads reads, String target, Function<Json, T> parse) {
+    this.isReplicated = !target.startsWith("/v1/agent/");
+    this.reads = isReplicated ? reads : reads.withoutState();
+    this.transport = reads.transport();
+    this.target = target;
+    this.parse = parse;
+    this.token = transport.credentials().token();
+    Optional.ofNullable(this.reads.state())
+        .filter(state -> mayBeStale())
+        .flatMap(state -> state.load(target))
+        .ifPresent(this::accept);
+    savedValue = value;
+    try {
+      stale = !(isReplicated ? readFirst() : acceptCurrent(transport.get(target)));
+      if (stale) {
+        reads.reportStale(target);
+      }
+    } catch (ConsulException e) {
+      if (result == null || !e.isTransient()) {
+        throw e;
+      }
+      stale = true;
+      index = 0;
+      reads.background().report(e.explained("using the saved state of " + target));
+    }
+  }
+
+  /// Reports the first result on this thread, and then each different one on the thread of the
+  /// task. A result is saved only if the listener does not throw.
+  Watch start(Consumer<? super T> listener) {
+    Runnable delivery =
+        () -> {
+          listener.accept(value());
+          save();
+        };
+    delivery.run();
+    task = reads.background().repeat("watch", self -> step(self, delivery), () -> {});
+    return this;
+  }
+
+  T value() {
+    return Objects.requireNonNull(value);
+  }
+
+  String hiddenNote() {
+    return Objects.requireNonNull(result).hiddenNote();
+  }
+
+  /// Writes the result to the state directory, if it has changed.
+  synchronized void save() {
+    StateDirectory state = reads.state();
+    T current = value();
+    if (state != null && !current.equals(savedValue)) {
+      savedValue = current;
+      state.save(target, Objects.requireNonNull(result));
+    }
+  }
+
+  @Override
+  public boolean isStale() {
+    return stale;
+  }
+
+  @Override
+  public void close() {
+    Optional.ofNullable(task).ifPresent(Subscription::close);
+  }
+
+  /// Returns whether the result is current.
+  private boolean readFirst() {
+    String ordinary = reads.consistency().apply(target);
+    return reads.first(
+        target,
+        limit -> acceptCurrent(transport.sendRepeatable("GET", ordinary, Transport.NO_BODY, limit)),
+        response -> {
+          acceptUnlessOlder(response);
+          return false;
+        });
+  }
+
+  private void step(Background.Task self, Runnable delivery) {
+    long startNanos = System.nanoTime();
+    long previousIndex = index;
+    String currentToken = transport.credentials().token();
+    if (!currentToken.equals(token)) {
+      token = currentToken;
+      index = 0; // another token may see other data at the same index
+    }
+    try {
+      if (!stale || !mayBeStale() || deliverAfter(this::queryStale, self, delivery)) {
+        deliverAfter(this::queryCurrent, self, delivery);
+      }
+    } catch (RuntimeException e) {
+      stale = true;
+      index = 0; // the agent may be a new one with smaller indexes
+      throw e;
+    }
+    if (index <= previousIndex) {
+      self.pause((stale ? STALE_WAIT : MIN_INTERVAL).minusNanos(System.nanoTime() - startNanos));
+    }
+  }
+
+  private boolean deliverAfter(BooleanSupplier query, Background.Task self, Runnable delivery) {
+    T previous = value();
+    boolean hasLeader = query.getAsBoolean();
+    if (!value().equals(previous)) {
+      self.deliver(delivery);
+    }
+    return hasLeader;
+  }
+
+  /// Returns whether the agent knows a leader.
+  private boolean queryStale() {
+    Transport.Response response = send(Consistency.STALE, STALE_WAIT);
+    acceptUnlessOlder(response);
+    if (response.hasLeader()) {
+      index = 0;
+    } else {
+      transport.leaveAgentOf(response);
+    }
+    return response.hasLeader();
+  }
+
+  /// Returns whether the agent knows a leader.
+  private boolean queryCurrent() {
+    boolean isShort = transport.hasSeveralAgents() || transport.credentials().canChange();
+    stale = !acceptCurrent(send(reads.consistency(), isShort ? SHORT_WAIT : WAIT));
+    if (stale) {
+      reads.reportStale(target);
+    }
+    return !stale;
+  }
+
+  private Transport.Response send(Consistency consistency, Duration wait) {
+    String query = consistency.apply(target);
+    return index == 0 ? transport.get(query) : transport.await(query, index, wait);
+  }
+
+  /// Accepts the response to an ordinary read. It can still be stale, by the choice of the caller
+  /// or by the agent's `discovery_max_stale`.
+  ///
+  /// @return false if it says that there is no leader
+  private boolean acceptCurrent(Transport.Response response) {
+    if (!isReplicated || !response.isFromStaleRead()) {
+      accept(response);
+      return true;
+    }
+    if (!acceptUnlessOlder(response) && response.hasLeader()) {
+      accept(transport.get(Consistency.CONSISTENT.apply(target)));
+    }
+    return response.hasLeader();
+  }
+
+  private boolean acceptUnlessOlder(Transport.Response response) {
+    response.listBody(); // throws for an error, which has no index
+    Result last = result;
+    if (last != null && response.index() < last.index()) {
+      index = last.index();
+      return false;
+    }
+    accept(response);
+    return true;
+  }
+
+  private void accept(Transport.Response response) {
+    accept(new Result(response.index(), response.listBody(), response.hiddenNote()));
+    reads.warnIfHidden(response);
+  }
+
+  private void accept(Result next) {
+    T parsed = parse.apply(Json.parse(next.body()));
+    result = next;
+    value = parsed;
+    index = Math.max(1, next.index());
+  }
+
+  private boolean mayBeStale() {
+    return isReplicated && reads.consistency() != Consistency.CONSISTENT;
+  }
+}

@@ -1,0 +1,89 @@
+package org.consulkv.client;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.consulkv.client.ConsulException.Kind;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and watches with one consistency.
+///
+/// Threading: thread-safe.
+///
+/// @param state keeps the results of watches; null for none
+/// @param wasLeaderless whether the last watch of this client started without a leader
+record Reads(
+    Transport transport,
+    Background background,
+    Consistency consistency,
+    @Nullable StateDirectory state,
+    AtomicBoolean wasLeaderless) {
+  /// A server holds a read for about 7 s while it has no leader. An application must start sooner.
+  private static final Duration START_LIMIT = Duration.ofMillis(1500);
+
+  Reads with(Consistency other) {
+    return new Reads(transport, background, other, state, wasLeaderless);
+  }
+
+  Reads requiring(String feature) {
+    return new Reads(transport.requiring(feature), background, consistency, state, wasLeaderless);
+  }
+
+  Reads withoutState() {
+    return new Reads(transport, background, consistency, null, wasLeaderless);
+  }
+
+  Transport.Response get(String target) {
+    return warnIfHidden(transport.get(consistency.apply(target)));
+  }
+
+  <T> Watch watch(String target, Function<Json, T> parse, Consumer<? super T> listener) {
+    return new QueryWatch<>(this, target, parse).start(listener);
+  }
+
+  /// Reports an empty list that may only look empty to this token.
+  Transport.Response warnIfHidden(Transport.Response response) {
+    String note = response.hiddenNote();
+    if (!note.isEmpty() && response.isEmptyList()) {
+      String call = Transport.describe(response.raw().request());
+      background.reportOnce(new ConsulException(Kind.DENIED, call + " found nothing" + note, null));
+    }
+    return response;
+  }
+
+  /// Gets the first state of a watch or a stream: the current one if that is quick, and otherwise
+  /// that of a stale read.
+  ///
+  /// @param current gets the current state within a time
+  /// @param stale converts the response to a stale read of the target
+  <R> R first(String target, Function<Duration, R> current, Function<Transport.Response, R> stale) {
+    if (consistency != Consistency.DEFAULT) {
+      return current.apply(transport.timeout());
+    }
+    if (!wasLeaderless.get()) {
+      try {
+        return current.apply(Collections.min(List.of(START_LIMIT, transport.timeout())));
+      } catch (ConsulException e) {
+        e.requireTransient();
+      }
+    }
+    Transport.Response response = with(Consistency.STALE).get(target);
+    boolean isLeaderless = !response.hasRecentLeader();
+    wasLeaderless.set(isLeaderless);
+    try {
+      return isLeaderless ? stale.apply(response) : current.apply(transport.timeout());
+    } catch (ConsulException e) {
+      e.requireTransient();
+      return stale.apply(response);
+    }
+  }
+
+  /// Reports that a watch uses stale data for lack of a leader.
+  void reportStale(String target) {
+    String message = "no leader answers; using stale data for " + target;
+    background.report(new ConsulException(Kind.SERVER_ERROR, message, null));
+  }
+}
