@@ -41,6 +41,7 @@ nav:
       - Tutorial: guides/tutorial.md
       - Concepts: guides/concepts.md
       - Key-value store: guides/kv.md
+      - Service discovery: guides/service-discovery.md
       - Options of checks: guides/check-options.md
       - Status of checks: guides/check-status.md
       - Keys with health: guides/key-health.md
@@ -79,6 +80,7 @@ nav:
       - Keys in detail: reference/kv.md
       - Keys from files in detail: reference/kv-sync.md
       - Keys with health in detail: reference/key-health.md
+      - Presence and draining: reference/presence.md
       - Health thresholds: reference/health-thresholds.md
       - Streams in detail: reference/streams.md
       - Views on client agents: reference/views.md

@@ -16,6 +16,11 @@ class ProgramGuidesTest {
   }
 
   @Test
+  void aServiceIsRegisteredFoundAndDrained(@TempDir Path folder) throws Exception {
+    ShellExamples.verify(ShellExamples.page("guides", "service-discovery.md"), "", folder);
+  }
+
+  @Test
   void nginxFollowsThePassingKeys(@TempDir Path folder) throws Exception {
     ShellExamples.verify(
         ShellExamples.page("guides", "nginx.md"),

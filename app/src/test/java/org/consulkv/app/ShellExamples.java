@@ -68,9 +68,15 @@ final class ShellExamples {
                   && agent.get("/v1/health/node/node1").contains("passing"),
           () -> "the server is ready");
       assertThat(expected).isNotEmpty();
-      assertThat(run(script.toString(), agent, shell))
+      assertThat(run(withPortsOf(agent, script.toString()), agent, shell))
           .zipSatisfy(expected, (line, pattern) -> assertThat(line).matches(pattern));
     }
+  }
+
+  private static String withPortsOf(TestAgent agent, String script) {
+    return script
+        .replace("-p 8600", "-p " + agent.dnsPort)
+        .replace("localhost:8500", "localhost:" + agent.port);
   }
 
   /// Replaces the ports on which the examples start servers.

@@ -267,8 +267,25 @@ final class RatisNode<R> implements EarlyElection.Voter {
 
   /// Makes another server the leader; fails if it does not lead within `timeout`.
   ///
+  /// If Ratis throws instead of replying, as while it replaces the target's appender, it keeps
+  /// refusing all writes until the next election (docs/internals/ratis.md). So this server then
+  /// steps down.
+  ///
   /// @param to null to step down, which needs no disk
   CompletableFuture<RaftClientReply> transferLeadership(@Nullable String to, Duration timeout)
+      throws IOException {
+    return requestTransfer(to, timeout)
+        .exceptionallyCompose(failure -> {
+          try {
+            return requestTransfer(null, timeout)
+                .thenCompose(_ -> CompletableFuture.failedFuture(failure));
+          } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+          }
+        });
+  }
+
+  private CompletableFuture<RaftClientReply> requestTransfer(@Nullable String to, Duration timeout)
       throws IOException {
     return server.transferLeadershipAsync(
         new TransferLeadershipRequest(

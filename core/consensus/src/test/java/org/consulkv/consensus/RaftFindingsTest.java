@@ -14,12 +14,15 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.consulkv.base.binary.Bytes;
@@ -132,6 +135,25 @@ class RaftFindingsTest {
     executor.set(division, threads);
 
     assertThat(group.transferRequested).isCompleted();
+    server.commit("after");
+  }
+
+  /// Ratis replaces a failed appender in two steps, of which this test takes only the first.
+  @Test
+  void stepsDownAfterATransferToAFollowerWithoutAnAppender() throws ReflectiveOperationException {
+    server.elect();
+    server.commit("before");
+    Object role = ScriptedGroup.field(server.division(), "role").get(server.division());
+    var leader = ((AtomicReference<?>) ScriptedGroup.field(role, "leaderState").get(role)).get();
+    Method remove = leader.getClass().getDeclaredMethod("stopAndRemoveSenders", Predicate.class);
+    remove.setAccessible(true);
+    Predicate<LogAppender> ofTarget = it -> it.getFollowerId().toString().equals("n1");
+    remove.invoke(leader, ofTarget);
+
+    assertThat(server.log.membership().transferLeadership("n1")).failsWithin(TIMEOUT);
+
+    assertThat(server.log.leads()).isFalse();
+    server.elect();
     server.commit("after");
   }
 

@@ -92,15 +92,15 @@ public final class ServicesRun extends ClientCommand {
         "consul services run [options] -- PROGRAM [ARGUMENT...]",
         "Runs a program, and registers it as a service while it lives",
         """
-        The instance is healthy once PROGRAM listens on -port. It leaves discovery within
-        milliseconds when PROGRAM or this command dies, and is registered again if the
-        agent loses it. Add a health check to notice a PROGRAM that hangs.
+        The instance is healthy once PROGRAM listens on -port. It leaves discovery
+        within milliseconds when PROGRAM or this command dies, and is registered again
+        if the agent loses it. Add a health check to notice a PROGRAM that hangs.
 
         On SIGTERM the instance leaves discovery first, and PROGRAM gets the signal
         after -drain. The exit status is that of PROGRAM; it is 127 if PROGRAM cannot
         be started, and 1 if the agent refuses the instance.
         """,
-        "consul services run -name=web -port=8080 -- python3 -m http.server 8080",
+        "consul services run -name=web -port=8080 -- ./web",
         "consul services run -name=api -port=9000 -http=http://localhost:9000/up -- ./api");
   }
 
