@@ -60,6 +60,8 @@
     <module>sdk/embedded</module>
     <module>sdk/client</module>
     <module>sdk/junit</module>
+    <module>sdk/grpc</module>
+    <module>sdk/spring-boot-starter</module>
     <module>sdk/bom</module>
     <module>tests/faults</module>
     <module>tests/architecture</module>
@@ -91,6 +93,9 @@
     <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.19</slf4j.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-cloud.version>5.1.0</spring-cloud.version>
     <!-- Sources and Javadoc are built late, so that `mvn verify` skips them. Only the public libraries need Javadoc. -->
     <attachments.phase>install</attachments.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -552,10 +557,11 @@
         <module>tests/benchmarks</module>
       </modules>
     </profile>
-    <!-- The modules that download Spring, Micronaut and other projects' clients. `tests/run processes` builds them. -->
+    <!-- The modules that download other projects' clients. `tests/run processes` and `tests/benchmarks/run` build them. -->
     <profile>
       <id>interop</id>
       <modules>
+        <module>tests/applications</module>
         <module>tests/frameworks</module>
         <module>tests/interop</module>
       </modules>

@@ -78,7 +78,7 @@ jobs:
       - name: Upload the libraries for review
         run: >
           mvn -B deploy -Prelease "-Drelease.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -DskipTests
-          -pl sdk/bom,sdk/junit -am
+          -pl sdk/bom,sdk/grpc,sdk/junit,sdk/spring-boot-starter -am
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}

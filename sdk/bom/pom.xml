@@ -41,7 +41,17 @@
       </dependency>
       <dependency>
         <groupId>org.consulkv</groupId>
+        <artifactId>consul-kv-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consulkv</groupId>
         <artifactId>consul-kv-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consulkv</groupId>
+        <artifactId>consul-kv-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

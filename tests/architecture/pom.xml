@@ -135,7 +135,7 @@
   </build>
 
   <profiles>
-    <!-- Error Prone, and the libraries of the sources that it reads. All other modules with classes precede app and junit.
+    <!-- Error Prone, and the libraries of the sources that it reads. All other modules with classes precede app and the libraries.
          The script `format` needs none of this, and passes -Dalone. -->
     <profile>
       <id>after-all-modules</id>
@@ -161,6 +161,20 @@
         </dependency>
         <dependency>
           <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-grpc</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>consul-kv-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
           <artifactId>consul-kv-testkit</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
@@ -174,6 +188,36 @@
           <groupId>io.grpc</groupId>
           <artifactId>grpc-netty-shaded</artifactId>
           <version>${grpc.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-stub</artifactId>
+          <version>${grpc.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-actuator</artifactId>
+          <version>${spring-boot-3.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-health</artifactId>
+          <version>${spring-boot.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-webflux</artifactId>
+          <version>${spring-boot.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -7,7 +7,7 @@
   <artifactId>consul-kv-frameworks</artifactId>
   <version>2.0.0-SNAPSHOT</version>
   <name>consul-kv-frameworks</name>
-  <description>Runs the examples of docs/guides/jvm.md</description>
+  <description>Runs the examples of docs/guides/jvm.md, and the starter on Spring Boot 3</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -34,6 +34,13 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-dependencies</artifactId>
+        <version>2025.0.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.micronaut</groupId>
         <artifactId>micronaut-core-bom</artifactId>
         <version>4.10.15</version>
@@ -50,8 +57,28 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.consulkv</groupId>
+      <artifactId>consul-kv-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webflux</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -62,13 +89,11 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-consul-config</artifactId>
-      <version>4.3.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-consul-discovery</artifactId>
-      <version>4.3.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -114,6 +139,24 @@
                 <argument>../../docs/guides/jvm.md</argument>
                 <argument>${project.build.testSourceDirectory}</argument>
               </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Not below src, whose sources are analysed with the libraries of Spring Boot 4. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>starter</source>
+              </sources>
             </configuration>
           </execution>
         </executions>

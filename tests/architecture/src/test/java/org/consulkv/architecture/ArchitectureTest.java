@@ -151,14 +151,22 @@ class ArchitectureTest {
 
   /// Everything else records through `Metrics`, which has only declared metrics.
   @Test
-  void onlyTelemetryAndTheEmbeddedAgentUseMicrometer() {
-    onlyUsedBy("io\\.micrometer\\..*", "telemetry\\.metrics\\.\\w+|embedded\\.EmbeddedAgent");
+  void onlyTelemetryAndLibrariesForApplicationsUseMicrometer() {
+    onlyUsedBy(
+        "io\\.micrometer\\..*",
+        "telemetry\\.metrics\\.\\w+|embedded\\.EmbeddedAgent|spring\\.ConsulKvAutoConfiguration");
   }
 
   /// Commands that read no YAML must not load it.
   @Test
   void onlyReadersOfYamlFilesUseSnakeYaml() {
     onlyUsedBy("org\\.snakeyaml\\..*", "cli\\.directory\\.Yaml(Parser|Tabs)|autojoin\\.Kubeconfig");
+  }
+
+  @Test
+  void onlyTheirAdaptersUseSpringAndGrpc() {
+    onlyIn("org.springframework..", "org.consulkv.spring..", "org.consulkv.applications..");
+    onlyIn("io.grpc..", "org.consulkv.grpc..", "org.consulkv.applications..");
   }
 
   @Test

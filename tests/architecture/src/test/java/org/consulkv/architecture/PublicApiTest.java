@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /// `-Dapi.record=true` records them instead (docs/internals/releasing.md).
 @AnalysisTier
 class PublicApiTest {
-  private static final List<String> LIBRARIES = List.of("client", "embedded", "junit");
+  private static final List<String> LIBRARIES =
+      List.of("client", "embedded", "grpc", "junit", "spring-boot-starter");
 
   private static final String SAMPLE =
       """
@@ -74,7 +75,7 @@ class PublicApiTest {
   @FieldSource("LIBRARIES")
   void isCompatibleWithTheRelease(String library) throws IOException {
     Path signatures = Repository.module(library).resolve("api.sig");
-    String name = "org.consulkv." + library;
+    String name = packageOf(library);
     String classPath =
         copyForSigTest(LIBRARIES.stream().map(Repository::module).map(Repository::classes).toList())
             + File.pathSeparator
@@ -122,7 +123,8 @@ class PublicApiTest {
     assertThat(change(before, after)).isEmpty();
   }
 
-  /// The exception is the registry in which an embedded agent records its metrics.
+  /// The exceptions are the registry in which an embedded agent records its metrics, and the
+  /// frameworks of the adapters.
   @Test
   void signaturesUseOnlyTheApiAndTheJdk() {
     assertThat(
@@ -132,7 +134,8 @@ class PublicApiTest {
                 .map(JavaClass::getBaseComponentType)
                 .filter(type -> !type.isPrimitive() && !type.getName().matches("javax?\\..*"))
                 .filter(
-                    type -> !type.getName().equals("io.micrometer.core.instrument.MeterRegistry")))
+                    type -> !type.getName().equals("io.micrometer.core.instrument.MeterRegistry"))
+                .filter(type -> !type.getName().matches("(io\\.grpc|org\\.springframework)\\..*")))
         .isNotEmpty()
         .allMatch(PublicApiTest::isApi);
   }
@@ -174,9 +177,13 @@ class PublicApiTest {
   }
 
   private static boolean isApi(JavaClass type) {
-    return LIBRARIES.stream().anyMatch(name -> type.getPackageName().equals("org.consulkv." + name))
+    return LIBRARIES.stream().anyMatch(name -> type.getPackageName().equals(packageOf(name)))
         && isVisible(type)
         && type.getEnclosingClass().map(PublicApiTest::isApi).orElse(true);
+  }
+
+  private static String packageOf(String library) {
+    return "org.consulkv." + library.replace("-boot-starter", "");
   }
 
   private static boolean isVisible(HasModifiers element) {

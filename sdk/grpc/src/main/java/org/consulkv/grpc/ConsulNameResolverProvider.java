@@ -1,0 +1,92 @@
+package org.consulkv.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.util.stream.Stream;
+import org.consulkv.client.ConsulClient;
+import org.consulkv.client.Services;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves `consul-kv:///service?tag=a&tag=b` to the healthy instances with all these tags, and
+/// pushes each change to the channel. Calls go to the instances in turn.
+///
+/// The resolver selects that policy through a service config. For a channel to use its own
+/// `defaultServiceConfig` instead, call `disableServiceConfigLookUp()` on its builder.
+///
+/// Threading: thread-safe; the client is guarded by this object's lock.
+public final class ConsulNameResolverProvider extends NameResolverProvider {
+  private static final String SCHEME = "consul-kv";
+  private static final String TAG = "tag=";
+
+  /// Both priorities are below the 5 of DNS, which therefore stays the default scheme.
+  private static final int LOADED_PRIORITY = 3;
+
+  private static final int REGISTERED_PRIORITY = 4;
+
+  private final int priority;
+  private @Nullable ConsulClient client;
+
+  /// Creates the provider that gRPC finds by itself. At its first use, it creates a client with
+  /// [ConsulClient#builderFromEnvironment()].
+  public ConsulNameResolverProvider() {
+    priority = LOADED_PRIORITY;
+  }
+
+  /// Creates a provider that uses your client, and does not close it. Register it with
+  /// `NameResolverRegistry`, where it replaces the other one.
+  public ConsulNameResolverProvider(ConsulClient client) {
+    priority = REGISTERED_PRIORITY;
+    this.client = client;
+  }
+
+  /// Returns null for another scheme.
+  ///
+  /// @throws IllegalArgumentException if the target does not have the form above
+  @Override
+  public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+    if (!SCHEME.equals(target.getScheme())) {
+      return null;
+    }
+    String query = target.getRawQuery();
+    String[] parameters = query == null ? new String[0] : query.split("&", -1);
+    if (target.getAuthority() != null
+        || !String.valueOf(target.getPath()).matches("/[^/]+")
+        || !Stream.of(parameters).allMatch(parameter -> parameter.matches(TAG + ".+"))) {
+      throw new IllegalArgumentException(
+          "invalid target "
+              + target
+              + ": write consul-kv:///SERVICE or consul-kv:///SERVICE?tag=TAG");
+    }
+    String[] tags =
+        Stream.of(parameters)
+            .map(tag -> URLDecoder.decode(tag.substring(TAG.length()).replace("+", "%2B"), UTF_8))
+            .toArray(String[]::new);
+    return new ConsulNameResolver(this::services, target.getPath().substring(1), tags, args);
+  }
+
+  @Override
+  public String getDefaultScheme() {
+    return SCHEME;
+  }
+
+  @Override
+  protected boolean isAvailable() {
+    return true;
+  }
+
+  @Override
+  protected int priority() {
+    return priority;
+  }
+
+  private synchronized Services services() {
+    if (client == null) {
+      client = ConsulClient.builderFromEnvironment().build();
+    }
+    return client.services();
+  }
+}

@@ -1,0 +1,186 @@
+package org.consulkv.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.NameResolverRegistry;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+import org.consulkv.client.ConsulClient;
+import org.consulkv.client.Registration;
+import org.consulkv.client.ServiceInstance;
+import org.consulkv.embedded.EmbeddedAgent;
+import org.consulkv.junit.ConsulTest;
+import org.consulkv.testkit.machine.Await;
+import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.tier.ProcessTier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+@ConsulTest
+@ProcessTier
+class ConsulNameResolverTest {
+  private static final MethodDescriptor<String, String> NAME =
+      MethodDescriptor.newBuilder(new Text(), new Text())
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName("Backend/Name")
+          .build();
+
+  private final Deque<Runnable> cleanup = new ArrayDeque<>();
+
+  @AfterEach
+  void cleanUp() {
+    cleanup.forEach(Runnable::run);
+  }
+
+  @Test
+  void callsTheHealthyInstancesInTurnAndFollowsChanges(ConsulClient consul) throws IOException {
+    ManagedChannel channel = channel(consul, "consul-kv:///web");
+    assertThat(call(channel)).isEqualTo("UNAVAILABLE: the service web has no healthy instance");
+
+    Registration a = serve(consul, "a");
+    Registration b = serve(consul, "b");
+    awaitAnswers(channel, "a", "b");
+
+    // The servers keep running, so only the resolver can end the calls to them.
+    a.close();
+    awaitAnswers(channel, "b");
+    b.close();
+    awaitAnswers(channel, "UNAVAILABLE: the service web has no healthy instance");
+
+    serve(consul, "c");
+    awaitAnswers(channel, "c");
+  }
+
+  @Test
+  void selectsTheInstancesWithAllTags(ConsulClient consul) throws IOException {
+    serve(consul, "a", "v2");
+    serve(consul, "b", "v2", "c++ & more");
+
+    awaitAnswers(channel(consul, "consul-kv:///web?tag=v2&tag=c++%20%26%20more"), "b");
+    awaitAnswers(channel(consul, "consul-kv:///web?tag=v2"), "a", "b");
+    assertThat(call(channel(consul, "consul-kv:///web?tag=v3"))).endsWith("with the tags [v3]");
+  }
+
+  @Test
+  void recoversIfTheAgentWasDownAtTheFirstCall() throws IOException {
+    int port = FreePort.next();
+    ConsulClient consul = ConsulClient.of(URI.create("http://127.0.0.1:" + port));
+    ManagedChannel channel = channel(consul, "consul-kv:///web");
+    assertThat(call(channel)).startsWith("UNAVAILABLE: cannot look up the service web: ");
+
+    try (var agent = EmbeddedAgent.builder().config("ports { http = " + port + " }").start();
+        consul) {
+      assertThat(agent.address().getPort()).isEqualTo(port);
+      serve(consul, "a");
+      awaitAnswers(channel, "a");
+    }
+  }
+
+  @Test
+  void anIdleOrClosedChannelHasNoWatch(ConsulClient consul) throws IOException {
+    serve(consul, "a");
+    ManagedChannel channel = channel(consul, "consul-kv:///web");
+    for (Runnable end : List.<Runnable>of(channel::enterIdle, channel::shutdownNow)) {
+      awaitAnswers(channel, "a");
+      Await.until(() -> watchThreads() == 1);
+
+      end.run();
+
+      Await.until(() -> watchThreads() == 0);
+    }
+  }
+
+  private static long watchThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("consul-client-watch"))
+        .count();
+  }
+
+  private ManagedChannel channel(ConsulClient consul, String target) {
+    var provider = new ConsulNameResolverProvider(consul);
+    NameResolverRegistry.getDefaultRegistry().register(provider);
+    cleanup.push(() -> NameResolverRegistry.getDefaultRegistry().deregister(provider));
+    ManagedChannel channel =
+        Grpc.newChannelBuilder(target, InsecureChannelCredentials.create()).build();
+    cleanup.push(channel::shutdownNow);
+    return channel;
+  }
+
+  private Registration serve(ConsulClient consul, String name, String... tags) throws IOException {
+    ServerServiceDefinition service =
+        ServerServiceDefinition.builder("Backend")
+            .addMethod(
+                NAME,
+                ServerCalls.asyncUnaryCall((request, response) -> {
+                  response.onNext(name);
+                  response.onCompleted();
+                }))
+            .build();
+    Server server =
+        Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+            .addService(service)
+            .build()
+            .start();
+    cleanup.push(server::shutdownNow);
+    return consul
+        .services()
+        .register(
+            ServiceInstance.of("web", "127.0.0.1", server.getPort()).withTags(tags),
+            Registration.Options.DEFAULT.withDrain(Duration.ZERO));
+  }
+
+  private static void awaitAnswers(ManagedChannel channel, String... expected) {
+    Await.until(
+        Duration.ofSeconds(30),
+        () -> answers(channel).equals(List.of(expected)),
+        () -> "the answers are " + answers(channel));
+  }
+
+  private static List<String> answers(ManagedChannel channel) {
+    return Stream.generate(() -> call(channel)).limit(6).distinct().sorted().toList();
+  }
+
+  private static String call(ManagedChannel channel) {
+    try {
+      return ClientCalls.blockingUnaryCall(channel, NAME, CallOptions.DEFAULT, "");
+    } catch (StatusRuntimeException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  private static final class Text implements MethodDescriptor.Marshaller<String> {
+    @Override
+    public InputStream stream(String value) {
+      return new ByteArrayInputStream(value.getBytes(UTF_8));
+    }
+
+    @Override
+    public String parse(InputStream stream) {
+      try {
+        return new String(stream.readAllBytes(), UTF_8);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package org.consulkv.spring;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/// The properties `consul-kv.*`. IDEs show the texts below, which therefore are plain sentences.
+///
+/// @param enabled Whether to configure the client, the registration and the load balancer.
+/// @param addresses Agents in the order of failover, as http://host:port. Defaults to
+///   spring.cloud.consul.host and port, and then to CONSUL_HTTP_ADDR.
+/// @param token Secret of the ACL token. Defaults to that of Spring Cloud Consul, and then to
+///   CONSUL_HTTP_TOKEN.
+/// @param tokenFile File with the secret of the ACL token, which is read again when it changes.
+/// @param datacenter Datacenter of keys and lookups. Defaults to that of the agent.
+/// @param timeout Time limit of a call to the agent.
+/// @param stateDirectory Directory that keeps the last known instances for a start without an
+///   agent.
+@ConfigurationProperties("consul-kv")
+record ConsulKvProperties(
+    @DefaultValue("true") boolean enabled,
+    @DefaultValue List<URI> addresses,
+    @Nullable String token,
+    @Nullable String tokenFile,
+    @Nullable String datacenter,
+    @Nullable Duration timeout,
+    @Nullable String stateDirectory,
+    @DefaultValue Instance registration,
+    @DefaultValue Balancing loadBalancer) {
+
+  /// The properties `consul-kv.registration.*`.
+  ///
+  /// @param enabled Whether to register this application.
+  /// @param name Name of the service. Defaults to spring.application.name.
+  /// @param id Id of the instance. Defaults to its name, host and port.
+  /// @param host Address for callers. Defaults to server.address, and then to the first address
+  ///   that spring.cloud.inetutils selects. If it is empty, callers use the address of the agent.
+  /// @param port Port for callers. Defaults to the port on which the web server listens.
+  /// @param tags Tags of the instance.
+  /// @param metadata Metadata of the instance.
+  /// @param weight Share of the calls, relative to the other instances.
+  /// @param region Region of the instance.
+  /// @param zone Zone of the instance in its region.
+  /// @param ttl Time without a heartbeat after which the instance is critical.
+  /// @param drain Time for which the application keeps serving after it has deregistered.
+  record Instance(
+      @DefaultValue("true") boolean enabled,
+      @Nullable String name,
+      @Nullable String id,
+      @Nullable String host,
+      @Nullable Integer port,
+      @DefaultValue List<String> tags,
+      @DefaultValue Map<String, String> metadata,
+      @DefaultValue("1") int weight,
+      @DefaultValue("") String region,
+      @DefaultValue("") String zone,
+      @DefaultValue("15s") Duration ttl,
+      @DefaultValue("1s") Duration drain) {}
+
+  /// The properties `consul-kv.load-balancer.*`.
+  ///
+  /// @param enabled Whether load-balanced clients get their instances from consul-kv.
+  /// @param tags Tags that an instance must have, by the name of its service.
+  record Balancing(
+      @DefaultValue("true") boolean enabled, @DefaultValue Map<String, List<String>> tags) {}
+}

@@ -1,0 +1,143 @@
+package org.consulkv.spring;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.consulkv.client.Registration;
+import org.consulkv.client.ServiceInstance;
+import org.consulkv.client.Services;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cloud.commons.util.InetUtils;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
+
+/// Registers the application, which is passing while it accepts traffic.
+///
+/// It has the default phase, which is the highest. So it starts after the web server, whose port is
+/// then known, and it stops first: the web server's graceful shutdown begins only after the drain
+/// time. The client and its watches are closed later still, so requests in flight can call others.
+///
+/// Threading: the context starts and stops it on one thread at a time. Any thread may change the
+/// readiness, so both fields are volatile.
+final class Registrar
+    implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+  private static final System.Logger LOG = System.getLogger("org.consulkv.spring");
+
+  private final Services services;
+  private final ConsulKvProperties.Instance settings;
+  private final ApplicationContext context;
+  private final Environment environment;
+  private volatile boolean ready;
+  private volatile @Nullable Registration registration;
+
+  Registrar(Services services, ConsulKvProperties.Instance settings, ApplicationContext context) {
+    this.services = services;
+    this.settings = settings;
+    this.context = context;
+    environment = context.getEnvironment();
+  }
+
+  @Override
+  public void start() {
+    // The event of a started web server has another class in Spring Boot 3 and 4; this has not.
+    Integer port =
+        settings.port() != null
+            ? settings.port()
+            : environment.getProperty("local.server.port", Integer.class);
+    if (!settings.enabled() || port == null) {
+      return;
+    }
+    String name =
+        Objects.requireNonNullElse(
+            settings.name(), environment.getProperty("spring.application.name", ""));
+    if (name.isBlank()) {
+      skip("it has no name. Set spring.application.name");
+    } else if (context.containsBean("consulAutoServiceRegistration")) {
+      skip("Spring Cloud Consul does. Set spring.cloud.consul.discovery.enabled=false");
+    } else {
+      registration =
+          services.register(
+              instance(name, port),
+              Registration.Options.DEFAULT
+                  .withTtl(settings.ttl())
+                  .withDrain(settings.drain())
+                  .withHealth(() -> ready));
+    }
+  }
+
+  @Override
+  public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+    ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+    Registration current = registration;
+    if (current != null) {
+      current.update();
+    }
+  }
+
+  @Override
+  public void stop() {
+    Registration current = registration;
+    registration = null;
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return registration != null;
+  }
+
+  boolean isRegistered() {
+    Registration current = registration;
+    return current != null && current.isRegistered();
+  }
+
+  private ServiceInstance instance(String name, int port) {
+    // The names that Spring Cloud Consul and Spring's load balancer use.
+    Map<String, String> metadata = new HashMap<>(settings.metadata());
+    Optional.ofNullable(environment.getProperty("spring.cloud.loadbalancer.zone"))
+        .ifPresent(zone -> metadata.putIfAbsent("zone", zone));
+    if (Binder.get(environment)
+        .bind("server.ssl", Bindable.mapOf(String.class, Object.class))
+        .isBound()) {
+      metadata.putIfAbsent("secure", environment.getProperty("server.ssl.enabled", "true"));
+    }
+    ServiceInstance instance =
+        ServiceInstance.of(name, Objects.requireNonNullElseGet(settings.host(), this::host), port)
+            .withTags(settings.tags().toArray(String[]::new))
+            .withMeta(metadata)
+            .withWeight(settings.weight())
+            .withLocality(settings.region(), settings.zone());
+    return settings.id() == null ? instance : instance.withId(settings.id());
+  }
+
+  /// Returns the address of this machine; empty for that of the agent.
+  private String host() {
+    return Optional.ofNullable(
+            Binder.get(environment).bind("server.address", InetAddress.class).orElse(null))
+        .filter(address -> !address.isAnyLocalAddress())
+        .or(() ->
+            context.getBeanProvider(InetUtils.class).stream()
+                .findFirst()
+                .map(InetUtils::findFirstNonLoopbackAddress))
+        .map(InetAddress::getHostAddress)
+        .orElse("");
+  }
+
+  private static void skip(String reason) {
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "consul-kv does not register the application, because "
+            + reason
+            + ", or consul-kv.registration.enabled=false");
+  }
+}

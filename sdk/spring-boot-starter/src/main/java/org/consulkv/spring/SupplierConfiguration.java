@@ -1,0 +1,75 @@
+package org.consulkv.spring;
+
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/// Replaces Spring's chains of suppliers in the context of each load balancer. They are the same,
+/// but begin with a [PushedSupplier] instead of a discovery client and a cache.
+final class SupplierConfiguration {
+  private static final String PREFIX = "spring.cloud.loadbalancer.";
+
+  /// An application's default configuration may be read after this one, hence the fallback.
+  @Bean
+  @Fallback
+  @ConditionalOnMissingBean
+  ServiceInstanceListSupplier consulKvSupplier(
+      ConsulInstances instances, ConfigurableApplicationContext context) {
+    Environment environment = context.getEnvironment();
+    String service = environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME);
+    String configuration =
+        environment.getProperty(
+            PREFIX + "clients." + service + ".configurations",
+            environment.getProperty(PREFIX + "configurations", "default"));
+    ServiceInstanceListSupplierBuilder base =
+        ServiceInstanceListSupplier.builder().withBase(instances.supplier(service));
+    return extend(base, configuration, context).build(context);
+  }
+
+  private static ServiceInstanceListSupplierBuilder extend(
+      ServiceInstanceListSupplierBuilder base,
+      String configuration,
+      ConfigurableApplicationContext context) {
+    return switch (configuration) {
+      case "default" -> base;
+      case "zone-preference" -> base.withZonePreference();
+      case "weighted" -> base.withWeighted();
+      case "subset" -> base.withSubset();
+      case "same-instance-preference" -> base.withSameInstancePreference();
+      case "request-based-sticky-session" -> base.withRequestBasedStickySession();
+      case "health-check" ->
+          hasBean(context, "org.springframework.web.client.RestTemplate")
+              ? base.withBlockingHealthChecks()
+              : hasBean(context, "org.springframework.web.client.RestClient")
+                  ? base.withBlockingRestClientHealthChecks()
+                  : base.withHealthChecks();
+      case "api-version" ->
+          hasBean(context, "org.springframework.web.reactive.DispatcherHandler")
+              ? base.withReactiveApiVersioning()
+              : base.withBlockingApiVersioning();
+      default ->
+          throw new IllegalArgumentException(
+              PREFIX
+                  + "configurations has the unknown value "
+                  + configuration
+                  + ". Correct it, or define a supplier with the bean ConsulInstances");
+    };
+  }
+
+  /// Takes the name of the type, because it may be missing from the class path.
+  private static boolean hasBean(ConfigurableApplicationContext context, String type) {
+    ClassLoader loader = context.getClassLoader();
+    return ClassUtils.isPresent(type, loader)
+        && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                    context, ClassUtils.resolveClassName(type, loader))
+                .length
+            > 0;
+  }
+}

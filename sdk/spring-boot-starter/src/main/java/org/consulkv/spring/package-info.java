@@ -1,0 +1,5 @@
+/// Configures a client, registration and load balancing in a Spring Boot application.
+@NullMarked
+package org.consulkv.spring;
+
+import org.jspecify.annotations.NullMarked;
