@@ -39,6 +39,10 @@ final class LongRows {
     int watchers = Integer.getInteger("watchers", 100_000);
     rows.put("100000-queries-h2", new MultiplexedWatchers(watchers, false));
     rows.put("100000-streams-h2", new MultiplexedWatchers(watchers, true));
+    for (FailedCalls calls : FailedCalls.values()) {
+      rows.put(calls.row, calls);
+    }
+    rows.put("calls-presence", new PresenceDelay());
     return rows;
   }
 

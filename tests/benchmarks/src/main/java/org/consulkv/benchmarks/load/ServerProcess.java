@@ -160,8 +160,8 @@ final class ServerProcess implements AutoCloseable {
   static ServerProcess client(Path consul, ServerProcess server, String settings)
       throws IOException {
     String join = "\"retry_join\": [\"127.0.0.1:" + server.lanPort() + "\"], ";
-    String role = "\"node_name\": \"client\", \"data_dir\": \"DATA\", ";
-    return of(consul, role + join + settings, freePort());
+    String name = settings.contains("\"node_name\"") ? "" : "\"node_name\": \"client\", ";
+    return of(consul, name + "\"data_dir\": \"DATA\", " + join + settings, freePort());
   }
 
   /// An agent that logs the changes of members. It is the server if the two ports are equal.
