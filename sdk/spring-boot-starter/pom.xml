@@ -52,6 +52,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The compiler warns without the annotations of the class Health. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

@@ -47,7 +47,7 @@ class StarterOnBoot3Test {
     try (var shop =
             start(
                 "--spring.main.web-application-type=" + type,
-                "--spring.cloud.consul.discovery.enabled=false");
+                "--spring.cloud.consul.discovery.register=false");
         var instances = consul.services().balancer("shop")) {
       assertEquals("imported", instances.next(Duration.ofSeconds(30)).orElseThrow().id());
 
@@ -66,8 +66,7 @@ class StarterOnBoot3Test {
     try (var shop =
         start(
             "--consul-kv.registration.id=ours",
-            "--spring.cloud.consul.discovery.instance-id=theirs",
-            "--spring.cloud.consul.discovery.catalog-services-watch.enabled=false")) {
+            "--spring.cloud.consul.discovery.instance-id=theirs")) {
       String services = consul.request("GET", "/v1/agent/services", "");
       assertTrue(services.contains("theirs"), services);
       assertFalse(services.contains("ours"), services);
@@ -80,6 +79,7 @@ class StarterOnBoot3Test {
             "--spring.application.name=shop",
             "--spring.config.import=consul:",
             "--spring.cloud.consul.config.watch.enabled=false",
+            "--spring.cloud.consul.discovery.catalog-services-watch.enabled=false",
             "--management.endpoint.health.show-details=always",
             "--server.port=0");
     return SpringApplication.run(

@@ -60,8 +60,9 @@ final class Registrar
             settings.name(), environment.getProperty("spring.application.name", ""));
     if (name.isBlank()) {
       skip("it has no name. Set spring.application.name");
-    } else if (context.containsBean("consulAutoServiceRegistration")) {
-      skip("Spring Cloud Consul does. Set spring.cloud.consul.discovery.enabled=false");
+    } else if (context.containsBean("consulAutoServiceRegistration")
+        && environment.getProperty("spring.cloud.consul.discovery.register", Boolean.class, true)) {
+      skip("Spring Cloud Consul does. Set spring.cloud.consul.discovery.register=false");
     } else {
       registration =
           services.register(

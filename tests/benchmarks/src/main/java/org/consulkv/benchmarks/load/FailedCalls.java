@@ -132,6 +132,8 @@ enum FailedCalls implements Scenario {
         "--spring.application.name=" + name,
         "--server.address=127.0.0.1",
         "--spring.cloud.consul.discovery.hostname=127.0.0.1",
+        // By default it also calls critical instances, so the failures after a kill never end.
+        "--spring.cloud.consul.discovery.query-passing=true",
         this == SPRING ? "--spring.cloud.consul.enabled=false" : "--consul-kv.enabled=false");
   }
 
