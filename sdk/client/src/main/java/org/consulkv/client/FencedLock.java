@@ -7,22 +7,22 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// An acquired lock, which is renewed until you close it. A process can lose a lock before it
-/// notices, so protect writes with [#fence] or [KvOperation#checkHeld].
+/// An acquired lock or permit of a semaphore, which is renewed until you close it. A process can
+/// lose a lock before it notices, so protect writes with [#fence] or [KvOperation#checkHeld].
 ///
 /// Threading: thread-safe.
 public final class FencedLock implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   private final LockSession session;
-  private final String key;
+
   private final long fence;
   private final CompletableFuture<FencedLock> ended = new CompletableFuture<>();
   private final Background.Task monitor;
 
-  FencedLock(Background background, LockSession session, String key, long fence) {
+  FencedLock(Background background, LockSession session, long fence) {
     this.session = session;
-    this.key = key;
+
     this.fence = fence;
     monitor =
         background.repeat(
@@ -34,12 +34,12 @@ public final class FencedLock implements AutoCloseable {
             });
   }
 
-  /// The key that is locked.
+  /// The key that is locked. For a permit, it is the holder's own key below the prefix.
   public String key() {
-    return key;
+    return session.key();
   }
 
-  /// The fencing number: every later holder of this lock has a greater one.
+  /// The fencing number: every later holder of this lock or semaphore has a greater one.
   public long fence() {
     return fence;
   }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -69,6 +70,31 @@ final class Json {
         });
   }
 
+  /// Splits an object or an array into its members, by name or position. A string loses its quotes,
+  /// any other value keeps its exact text, and `null` is left out.
+  static Map<String, String> members(String text) throws IOException {
+    Map<String, String> members = new LinkedHashMap<>();
+    try (JsonParser parser = FACTORY.createParser(text.toCharArray())) {
+      parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+      boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
+      for (int position = 0; !parser.nextToken().isStructEnd(); position++) {
+        String name = isArray ? Integer.toString(position) : parser.currentName();
+        JsonToken token = isArray ? parser.currentToken() : parser.nextToken();
+        if (token.isStructStart()) {
+          int start = (int) parser.currentTokenLocation().getCharOffset();
+          int end = (int) parser.skipChildren().currentTokenLocation().getCharOffset();
+          members.put(name, text.substring(start, end + 1));
+        } else if (token != JsonToken.VALUE_NULL) {
+          members.put(name, parser.getText());
+        }
+      }
+      if (parser.nextToken() != null) {
+        throw new IOException("text after the end");
+      }
+    }
+    return members;
+  }
+
   /// Encodes maps, lists, strings, numbers and byte arrays. A `Long` is unsigned.
   static byte[] write(Object value) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -108,6 +134,13 @@ final class Json {
   <T> List<T> list(Function<Json, T> convert) {
     List<?> items = as(List.class, List.of());
     return items.stream().map(Json.class::cast).map(convert).toList();
+  }
+
+  /// The names of an object, or the strings of an array.
+  List<String> names() {
+    return value instanceof Map<?, ?> fields
+        ? fields.keySet().stream().map(String::valueOf).toList()
+        : list(Json::text);
   }
 
   Map<String, String> strings() {

@@ -201,22 +201,34 @@ public final class Kv {
     return ChangeStream.ofKeys(reads, prefixPath(prefix) + "?recurse").start(listener);
   }
 
-  /// Returns the keys of a folder as a record that follows their changes. The component `maxItems`
-  /// gets the key `maxItems`, `max-items` or `max_items`; a record, list or map gets a subfolder. A
-  /// key may be missing only for an `Optional`. Validate the values in the record's constructor:
-  /// after an invalid change, the view keeps its record, and the client's error handler is called.
+  /// Binds a record to the keys of a folder, and follows their changes. The component `maxItems`
+  /// gets the key `maxItems`, `max-items` or `max_items`; a record or a collection gets a subfolder
+  /// or a value in JSON. A key may be missing only for an `Optional` or a collection. Validate the
+  /// values in the record's constructor: after an invalid change, the binding keeps its record, and
+  /// the client's error handler is called.
   ///
   /// @throws IllegalArgumentException if the current keys are no valid record, or a component has
   ///   an unsupported type
-  public <T extends Record> KvView<T> view(String prefix, Class<T> type) {
-    return view(prefix, type, value -> {});
+  public <T extends Record> ConfigBinding<T> configuration(String prefix, Class<T> type) {
+    return configuration(ConfigSource.of(prefix), type);
   }
 
-  /// Like [#view(String, Class)]. Also reports the first record before it returns, and then each
-  /// different one from another thread.
-  public <T extends Record> KvView<T> view(
+  /// Like [#configuration(String, Class)]. Also reports the first record before it returns, and
+  /// then each different one from another thread.
+  public <T extends Record> ConfigBinding<T> configuration(
       String prefix, Class<T> type, Consumer<? super T> listener) {
-    return new KvView<>(this, prefix, type, listener);
+    return configuration(ConfigSource.of(prefix), type, listener);
+  }
+
+  /// Like [#configuration(String, Class)], with several folders or your own converters.
+  public <T extends Record> ConfigBinding<T> configuration(ConfigSource source, Class<T> type) {
+    return configuration(source, type, value -> {});
+  }
+
+  /// Like [#configuration(String, Class, Consumer)], with several folders or your own converters.
+  public <T extends Record> ConfigBinding<T> configuration(
+      ConfigSource source, Class<T> type, Consumer<? super T> listener) {
+    return new ConfigBinding<>(reads, source, type, listener);
   }
 
   private Transport agentsFor(List<KvOperation> operations) {

@@ -1,42 +1,54 @@
 package org.consulkv.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The session of one acquisition of a lock.
+/// The session of one acquisition of a lock or a permit. A subclass knows the layout of the keys.
 ///
 /// Threading: used by the thread that acquires the lock, and then by its monitor; any thread may
 /// read or end it.
-final class LockSession {
-  /// The flags by which `consul lock` and Consul's Go client recognize a lock.
-  private static final String FLAGS = "?flags=3304740253564472344";
+abstract class LockSession {
+  final Transport transport;
 
-  private final Transport transport;
-  private final String path;
-  private final Locks.Settings settings;
+  /// The read whose result changes with the holders.
+  final String target;
+
+  final Locks.Settings settings;
+  private final String behavior;
   private volatile String id = "";
 
   /// When the last successful renewal was sent. The server's TTL started later.
   private volatile long renewedNanos;
 
-  LockSession(Transport transport, String path, Locks.Settings settings) {
+  /// @param fence the fencing number; 0 if the attempt has failed
+  /// @param index the index of the target to wait behind
+  /// @param delayed whether a lock delay may be the reason; its end wakes no blocking query
+  record Attempt(long fence, long index, boolean delayed) {}
+
+  /// @param behavior what the end of the session does to its keys: `release` or `delete`
+  LockSession(Transport transport, String target, String behavior, Locks.Settings settings) {
     this.transport = transport;
-    this.path = path;
+    this.target = target;
+    this.behavior = behavior;
     this.settings = settings;
   }
 
+  /// The key that this session locks.
+  abstract String key();
+
+  /// Tries to become a holder, without waiting.
+  abstract Attempt attempt();
+
+  /// Whether this result of the target shows this session as a holder.
+  abstract boolean holds(Transport.Response response);
+
+  abstract void release();
+
   String id() {
     return id;
-  }
-
-  String path() {
-    return path;
   }
 
   Duration renewalInterval() {
@@ -60,6 +72,8 @@ final class LockSession {
                   Transport.format(settings.ttl()),
                   "LockDelay",
                   Transport.format(settings.lockDelay()),
+                  "Behavior",
+                  behavior,
                   "NodeChecks",
                   nodeChecks()));
       id = transport.put("/v1/session/create", body).json().get("ID").text();
@@ -74,13 +88,7 @@ final class LockSession {
     return covered && !transport.hasSeveralAgents() ? List.of("serfHealth") : List.of();
   }
 
-  void acquire() {
-    transport
-        .put(path + FLAGS + "&details&acquire=" + id, settings.value().getBytes(UTF_8))
-        .requireOk();
-  }
-
-  /// Renews the session and waits until the key changes or the next renewal is due, but never
+  /// Renews the session and waits until the target changes or the next renewal is due, but never
   /// beyond the TTL.
   ///
   /// @return the index for the next call; empty if the lock is lost
@@ -89,10 +97,8 @@ final class LockSession {
       return OptionalLong.empty();
     }
     Transport.Response response =
-        transport.await(path, index, renewalInterval(), limit(renewalInterval().multipliedBy(2)));
-    return Kv.entry(response).flatMap(KvEntry::session).equals(Optional.of(id))
-        ? OptionalLong.of(response.index())
-        : OptionalLong.empty();
+        transport.await(target, index, renewalInterval(), limit(renewalInterval().multipliedBy(2)));
+    return holds(response) ? OptionalLong.of(response.index()) : OptionalLong.empty();
   }
 
   /// Returns the time, or the rest of the TTL if that is shorter.
@@ -106,7 +112,7 @@ final class LockSession {
       return;
     }
     try {
-      transport.put(path + FLAGS + "&release=" + id, settings.value().getBytes(UTF_8)).requireOk();
+      release();
     } catch (ConsulException e) {
       // A single agent that has not answered would only delay the caller again.
       if (e.status() != 0 || transport.hasSeveralAgents()) {

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/// Distributed locks and leader election. Locks are not reentrant and not fair, and do not belong
-/// to a thread.
+/// Distributed locks, semaphores and leader election. Locks are not reentrant and not fair, and do
+/// not belong to a thread.
 ///
 /// Threading: immutable, so thread-safe.
 public final class Locks {
@@ -22,6 +23,12 @@ public final class Locks {
     static final Settings DEFAULT =
         new Settings(Duration.ofSeconds(15), Duration.ofSeconds(15), "");
   }
+
+  /// The holder of a lock.
+  ///
+  /// @param value what it wrote with [#withValue], such as its address
+  /// @param session the id of its session, which differs for each acquisition
+  public record Leader(String value, String session) {}
 
   /// Receives the results of an election, alternately and on one thread.
   public interface LeaderListener {
@@ -68,9 +75,22 @@ public final class Locks {
 
   /// Returns the value that the current holder wrote; empty if the lock is free.
   public Optional<String> holder(String key) {
-    return Kv.entry(transport.get(Kv.path(key)))
-        .filter(entry -> entry.session().isPresent())
-        .map(KvEntry::text);
+    return leader(Kv.entry(transport.get(Kv.path(key)))).map(Leader::value);
+  }
+
+  /// Reports the holder of a lock before it returns, and then each new one from another thread;
+  /// empty while the lock is free. The caller need not be a candidate.
+  public Watch watchLeader(String key, Consumer<? super Optional<Leader>> listener) {
+    return reads.watch(Kv.path(key), json -> leader(Kv.first(json)), listener);
+  }
+
+  /// Returns a semaphore whose keys are below a prefix. It has the settings of this object, and
+  /// shares its permits with `consul lock -n`.
+  public Semaphore semaphore(String prefix, int permits) {
+    if (permits < 1) {
+      throw new IllegalArgumentException("permits must be positive, not " + permits);
+    }
+    return new Semaphore(prefix, permits);
   }
 
   /// Waits until the lock is acquired.
@@ -80,12 +100,16 @@ public final class Locks {
 
   /// Acquires the lock if that is possible within the time. With zero it tries once.
   public Optional<FencedLock> tryAcquire(String key, Duration wait) throws InterruptedException {
-    LockSession session = new LockSession(transport, Kv.path(key), settings);
+    return tryAcquire(new KeyLockSession(transport, key, settings), key, wait);
+  }
+
+  private Optional<FencedLock> tryAcquire(LockSession session, String key, Duration wait)
+      throws InterruptedException {
     Optional<FencedLock> lock = Optional.empty();
     try {
       lock =
           contend(session, Math.max(0, TimeUnit.NANOSECONDS.convert(wait)))
-              .map(fence -> new FencedLock(background, session, key, fence));
+              .map(fence -> new FencedLock(background, session, fence));
       return lock;
     } catch (ConsulException e) {
       if (Thread.interrupted()) {
@@ -135,29 +159,48 @@ public final class Locks {
     long start = System.nanoTime();
     while (true) {
       session.renewOrCreate();
-      session.acquire();
-      Transport.Response response = transport.get(session.path() + "?consistent&details");
-      Optional<String> holder = Kv.entry(response).flatMap(KvEntry::session);
-      if (holder.equals(Optional.of(session.id()))) {
-        return Optional.of(response.list(Locks::fence).get(0));
+      LockSession.Attempt attempt = session.attempt();
+      if (attempt.fence() > 0) {
+        return Optional.of(attempt.fence());
       }
       long remaining = waitNanos - (System.nanoTime() - start);
       if (remaining <= 0) {
         return Optional.empty();
       }
-      Duration interval = holder.isPresent() ? session.renewalInterval() : LOCK_DELAY_POLL;
-      Kv.entry(
-          transport.await(
-              session.path(),
-              response.index(),
-              Duration.ofNanos(Math.min(remaining, interval.toNanos()))));
+      Duration interval = attempt.delayed() ? LOCK_DELAY_POLL : session.renewalInterval();
+      Duration wait = Duration.ofNanos(Math.min(remaining, interval.toNanos()));
+      transport.await(session.target, attempt.index(), wait).listBody();
     }
   }
 
-  /// Consul stores no fencing number. Any index at which this session held the lock has the same
-  /// order.
-  private static long fence(Json entry) {
-    long stored = entry.get("Fence").number();
-    return stored > 0 ? stored : entry.get("ModifyIndex").number();
+  private static Optional<Leader> leader(Optional<KvEntry> entry) {
+    return entry.flatMap(key -> key.session().map(session -> new Leader(key.text(), session)));
+  }
+
+  /// A lock with several holders. All contenders must use the same number of permits.
+  ///
+  /// Threading: immutable, so thread-safe.
+  public final class Semaphore {
+    private final String prefix;
+    private final int permits;
+
+    private Semaphore(String prefix, int permits) {
+      this.prefix = prefix;
+      this.permits = permits;
+    }
+
+    /// Waits until a permit is acquired.
+    public FencedLock acquire() throws InterruptedException {
+      return tryAcquire(ChronoUnit.FOREVER.getDuration()).orElseThrow();
+    }
+
+    /// Acquires a permit if that is possible within the time. With zero it tries once.
+    ///
+    /// @throws IllegalStateException if the holders use another number of permits, or the prefix
+    ///   has a lock that is no semaphore
+    public Optional<FencedLock> tryAcquire(Duration wait) throws InterruptedException {
+      return Locks.this.tryAcquire(
+          new SemaphoreSession(reads, prefix, permits, settings), prefix, wait);
+    }
   }
 }

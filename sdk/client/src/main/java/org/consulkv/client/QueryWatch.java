@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - **Current.** It sends blocking queries with the consistency of its [Reads]. It becomes stale
 ///   when one fails, or when an answer says that there is no leader.
-/// - **Stale.** It sends short blocking queries with `?stale`, which servers answer without a
-///   leader, and client agents without servers. When an answer reports a leader, the watch tries an
-///   ordinary read, and is current again if that succeeds. Otherwise it asks the next agent.
+/// - **Stale.** It reads once a second with `?stale`, which servers answer without a leader, and
+///   client agents without servers. When an answer reports a leader, the watch tries an ordinary
+///   read, and is current again if that succeeds. Otherwise it asks the next agent.
 ///
 /// Invariant: the result of a stale read is never delivered if its index is lower than that of the
 /// last result, including one from the state directory. Only the leader can say that the index has
@@ -31,8 +31,8 @@ final class QueryWatch<T> implements Watch {
   /// An agent that hangs, and a new token, are noticed only after the wait.
   private static final Duration SHORT_WAIT = Duration.ofSeconds(10);
 
-  /// The return of a leader changes no index, so it is noticed only after the wait.
-  private static final Duration STALE_WAIT = Duration.ofSeconds(1);
+  /// The return of a leader changes no index, so a blocking query would not notice it.
+  private static final Duration STALE_INTERVAL = Duration.ofSeconds(1);
 
   /// Paces an agent that answers at once without news.
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
@@ -159,7 +159,8 @@ final class QueryWatch<T> implements Watch {
       throw e;
     }
     if (index <= previousIndex) {
-      self.pause((stale ? STALE_WAIT : MIN_INTERVAL).minusNanos(System.nanoTime() - startNanos));
+      self.pause(
+          (stale ? STALE_INTERVAL : MIN_INTERVAL).minusNanos(System.nanoTime() - startNanos));
     }
   }
 
@@ -174,7 +175,7 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryStale() {
-    Transport.Response response = send(Consistency.STALE, STALE_WAIT);
+    Transport.Response response = transport.get(Consistency.STALE.apply(target));
     acceptUnlessOlder(response);
     if (response.hasLeader()) {
       index = 0;
@@ -187,16 +188,16 @@ final class QueryWatch<T> implements Watch {
   /// Returns whether the agent knows a leader.
   private boolean queryCurrent() {
     boolean isShort = transport.hasSeveralAgents() || transport.credentials().canChange();
-    stale = !acceptCurrent(send(reads.consistency(), isShort ? SHORT_WAIT : WAIT));
+    String query = reads.consistency().apply(target);
+    stale =
+        !acceptCurrent(
+            index == 0
+                ? transport.get(query)
+                : transport.await(query, index, isShort ? SHORT_WAIT : WAIT));
     if (stale) {
       reads.reportStale(target);
     }
     return !stale;
-  }
-
-  private Transport.Response send(Consistency consistency, Duration wait) {
-    String query = consistency.apply(target);
-    return index == 0 ? transport.get(query) : transport.await(query, index, wait);
   }
 
   /// Accepts the response to an ordinary read. It can still be stale, by the choice of the caller

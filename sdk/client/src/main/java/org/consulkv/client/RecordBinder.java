@@ -7,80 +7,100 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Converts the keys of a folder to a record (docs/reference/jvm.md). An unsupported type fails in
+/// Converts the keys of folders to a record (docs/reference/jvm.md). An unsupported type fails in
 /// the constructor, whichever keys exist. Errors name keys but no values, which may be secrets.
 ///
 /// Threading: immutable, so thread-safe.
 final class RecordBinder<T extends Record> {
-  private final String folder;
+  private final ConfigSource source;
   private final Class<T> type;
   private final Converter root;
 
   private interface Converter {
-    Object convert(Node node);
+    Object convert(ConfigNode node);
   }
 
-  RecordBinder(String folder, Class<T> type) {
-    this.folder = folder;
+  RecordBinder(ConfigSource source, Class<T> type) {
+    this.source = source;
     this.type = type;
-    this.root = converter(type, Set.of());
+    this.root = ofRecord(type, Set.of());
   }
 
   /// Throws an `IllegalArgumentException` if the entries are no valid record.
-  T bind(List<KvEntry> entries) {
-    List<KvEntry> values = entries.stream().filter(entry -> !entry.key().endsWith("/")).toList();
-    return type.cast(root.convert(new Node(folder, folder, values)));
+  ///
+  /// @param entries those of each folder
+  T bind(List<List<KvEntry>> entries) {
+    return type.cast(root.convert(ConfigNode.root(source.folders(), entries)));
   }
 
-  private static Converter converter(Type type, Set<Type> enclosing) {
-    if (type instanceof Class<?> plain) {
-      if (plain.isRecord()) {
-        return ofRecord(plain, enclosing);
-      }
-      ValueFormat format = ValueFormat.of(plain).orElseThrow(() -> unsupported(type));
-      return node -> format.parse(node.key(), node.text());
+  private Converter converter(Type type, Set<Type> enclosing) {
+    if (type instanceof Class<?> plain && plain.isRecord() && source.format(plain).isEmpty()) {
+      return ofRecord(plain, enclosing);
     }
     if (type instanceof ParameterizedType generic) {
+      Type raw = generic.getRawType();
       Type[] arguments = generic.getActualTypeArguments();
-      if (generic.getRawType().equals(Optional.class)) {
-        Converter item = converter(arguments[0], enclosing);
-        return node ->
-            node.entries().isEmpty() ? Optional.empty() : Optional.of(item.convert(node));
+      if (raw.equals(Map.class)) {
+        return ofMap(format(arguments[0]), converter(arguments[1], enclosing));
       }
-      if (generic.getRawType().equals(List.class)) {
+      if (raw.equals(Optional.class)) {
         Converter item = converter(arguments[0], enclosing);
-        return node -> node.items().stream().map(item::convert).toList();
+        return node -> node.exists() ? Optional.of(item.convert(node)) : Optional.empty();
       }
-      if (generic.getRawType().equals(Map.class) && arguments[0].equals(String.class)) {
-        Converter item = converter(arguments[1], enclosing);
+      if (raw.equals(List.class) || raw.equals(Set.class)) {
+        Converter item = converter(arguments[0], enclosing);
         return node -> {
-          Map<String, Object> map = new TreeMap<>();
-          node.children().forEach((name, child) -> map.put(name, item.convert(child)));
-          return Collections.unmodifiableMap(map);
+          List<Object> items = node.items().map(item::convert).toList();
+          return raw.equals(List.class)
+              ? items
+              : Collections.unmodifiableSet(new LinkedHashSet<>(items));
         };
       }
     }
-    throw unsupported(type);
+    ValueFormat format = format(type);
+    return node -> node.parse(format);
   }
 
-  private static Converter ofRecord(Class<?> type, Set<Type> enclosing) {
+  private ValueFormat format(Type type) {
+    Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
+    Optional<ValueFormat> format =
+        raw instanceof Class<?> plain ? source.format(plain) : Optional.empty();
+    return format.orElseThrow(() ->
+        new IllegalArgumentException(
+            "a configuration cannot have the type "
+                + type.getTypeName()
+                + ": add a converter with ConfigSource.withConverter"));
+  }
+
+  private static Converter ofMap(ValueFormat names, Converter item) {
+    return node -> {
+      Map<Object, Object> map = new LinkedHashMap<>();
+      node.fields()
+          .forEach((name, field) ->
+              map.put(names.parse("each name in " + node.folder(), name), item.convert(field)));
+      return Collections.unmodifiableMap(map);
+    };
+  }
+
+  private Converter ofRecord(Class<?> type, Set<Type> enclosing) {
     Set<Type> visited = new HashSet<>(enclosing);
     if (!visited.add(type)) {
-      throw new IllegalArgumentException("a view cannot have the recursive type " + type.getName());
+      throw new IllegalArgumentException(
+          "a configuration cannot have the recursive type " + type.getName());
     }
     List<Converter> components = new ArrayList<>();
     for (RecordComponent component : type.getRecordComponents()) {
       Converter converter = converter(component.getGenericType(), visited);
-      components.add(node -> converter.convert(node.child(component.getName())));
+      components.add(node -> converter.convert(node.field(component.getName())));
     }
     Constructor<?> constructor = canonicalConstructor(type);
     return node -> {
@@ -115,69 +135,6 @@ final class RecordBinder<T extends Record> {
       return constructor;
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(type.getName() + " has no canonical constructor", e);
-    }
-  }
-
-  private static IllegalArgumentException unsupported(Type type) {
-    return new IllegalArgumentException(
-        "a view cannot have the type "
-            + type.getTypeName()
-            + ": use String, int, long, double, boolean, Duration, URI, an enum or a record,"
-            + " or an Optional, List or Map<String, ...> of these");
-  }
-
-  /// A key and the folder of the same name, with the entries of both.
-  private record Node(String key, String folder, List<KvEntry> entries) {
-    static Node empty(String key) {
-      return new Node(key, key + "/", new ArrayList<>());
-    }
-
-    String text() {
-      return entries.stream()
-          .filter(entry -> entry.key().equals(key))
-          .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException("the key " + key + " is missing"))
-          .text();
-    }
-
-    Map<String, Node> children() {
-      Map<String, Node> children = new TreeMap<>();
-      for (KvEntry entry : entries) {
-        if (entry.key().startsWith(folder)) {
-          String name = entry.key().substring(folder.length()).split("/", 2)[0];
-          children.computeIfAbsent(name, absent -> empty(folder + absent)).entries().add(entry);
-        } else if (!entry.text().isBlank()) {
-          throw new IllegalArgumentException(key + " must be a folder, but has a value");
-        }
-      }
-      return children;
-    }
-
-    Node child(String component) {
-      String wanted = ValueFormat.normalize(component);
-      List<Node> found =
-          children().entrySet().stream()
-              .filter(child -> ValueFormat.normalize(child.getKey()).equals(wanted))
-              .map(Map.Entry::getValue)
-              .toList();
-      if (found.size() > 1) {
-        throw new IllegalArgumentException(
-            found.get(0).key()
-                + " and "
-                + found.get(1).key()
-                + " are the same setting: delete one");
-      }
-      return found.isEmpty() ? empty(folder + component) : found.get(0);
-    }
-
-    /// Returns the children by name; in numerical order if all names are numbers.
-    List<Node> items() {
-      Map<String, Node> children = children();
-      List<Node> items = new ArrayList<>(children.values());
-      if (children.keySet().stream().allMatch(name -> name.matches("0|[1-9][0-9]*"))) {
-        items.sort(Comparator.comparingInt(item -> item.key().length()));
-      }
-      return items;
     }
   }
 }

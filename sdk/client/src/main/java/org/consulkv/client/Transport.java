@@ -146,8 +146,10 @@ final class Transport implements AutoCloseable {
       return body.length < 8 && new String(body, UTF_8).strip().equals("[]");
     }
 
+    /// The answers of the streaming backend to blocking queries never claim to know a leader.
     boolean hasLeader() {
-      return !header("X-Consul-KnownLeader").equals("false");
+      return !header("X-Consul-KnownLeader").equals("false")
+          || header("X-Consul-Query-Backend").equals("streaming");
     }
 
     /// A server still names its leader for some time after that has failed.

@@ -129,6 +129,92 @@ class ConsulClientTest {
   }
 
   @Test
+  void repeatsAReadAndAWriteAfterStatus429() {
+    respond(429, "rate limit", "Retry-After", "0");
+    respond(429, "rate limit", "Retry-After", "Thu, 01 Jan 2015 00:00:00 GMT");
+    respond(200, "true");
+    client.kv().put("a", "1");
+    respond(429, "Consul sends no Retry-After");
+    respondWithKey(1);
+    assertThat(client.kv().get("a")).isPresent();
+    assertThat(requests).hasSize(5);
+  }
+
+  @Test
+  void doesNotRepeatAfterStatus429BeyondTheTimeoutOrForAHealthStatus() {
+    respond(429, "rate limit", "Retry-After", "Fri, 01 Jan 2100 00:00:00 GMT");
+    assertFails(Kind.REFUSED, () -> client.kv().get("a"));
+    respond(429, "warning");
+    assertFails(Kind.REFUSED, () -> client.request("GET", "/v1/agent/health/service/id/a", ""));
+    assertThat(requests).hasSize(2);
+  }
+
+  @Test
+  void aStaleAnswerNeverTakesAWatchBack() throws InterruptedException {
+    respondWithKey(9);
+    respond(500, "No cluster leader");
+    for (long index : List.of(5L, 10L)) {
+      responses.add(exchange -> {
+        exchange.getResponseHeaders().add("X-Consul-KnownLeader", "false");
+        response(200, "[{'ModifyIndex':" + index + "}]", "X-Consul-Index", "" + index)
+            .handle(exchange);
+      });
+    }
+    BlockingQueue<Long> seen = new LinkedBlockingQueue<>();
+    Watch watch = client.kv().watch("a", entry -> seen.add(entry.orElseThrow().modifyIndex()));
+    assertThat(List.of(seen.take(), seen.take())).containsExactly(9L, 10L);
+    assertThat(watch.isStale()).isTrue();
+  }
+
+  @Test
+  void aRefusedRegistrationThrowsAndAnUnavailableAgentDoesNot() {
+    ServiceInstance web = ServiceInstance.of("web", "", 80);
+    respond(403, "denied");
+    assertFails(Kind.DENIED, () -> client.services().register(web));
+    respond(400, "invalid");
+    assertFails(Kind.REFUSED, () -> client.services().register(web));
+    assertThat(requests).hasSize(2);
+    respond(503, "stopping");
+    var options = Registration.Options.DEFAULT.withDrain(Duration.ZERO);
+    assertThat(client.services().register(web, options).isRegistered()).isFalse();
+    assertThat(errors).first().asString().contains("in the background", "stopping");
+  }
+
+  @Test
+  void asksConsulForPresenceOnlyOnce() throws InterruptedException {
+    for (int i = 0; i < 5; i++) {
+      respond(200, "");
+    }
+    var options =
+        Registration.Options.DEFAULT.withDrain(Duration.ZERO).withTtl(Duration.ofMillis(30));
+    client.services().register(ServiceInstance.of("web", "", 80), options);
+    List<String> sent =
+        List.of(
+            requests.take(), requests.take(), requests.take(), requests.take(), requests.take());
+    assertThat(sent).filteredOn(request -> request.endsWith("?presence")).hasSize(1);
+    assertThat(errors).isEmpty();
+  }
+
+  @Test
+  void keepsAnUnansweredPresenceRequestOpenAndSendsHeartbeatsBesideIt() throws Exception {
+    BlockingQueue<HttpExchange> held = new LinkedBlockingQueue<>();
+    respond(200, "");
+    responses.add(held::add);
+    respond(200, "");
+    var options =
+        Registration.Options.DEFAULT.withDrain(Duration.ZERO).withTtl(Duration.ofMillis(30));
+    try (ConsulClient impatient = builder.timeout(Duration.ofMillis(500)).build()) {
+      impatient.services().register(ServiceInstance.of("web", "", 80), options);
+      assertThat(errors.take()).hasMessageContaining("timed out");
+      HttpExchange presence = held.take();
+      presence.getResponseHeaders().add("Content-Type", Transport.NDJSON);
+      presence.sendResponseHeaders(200, 0);
+      presence.getResponseBody().write(new byte[16 << 20]); // fails if the client has closed
+      assertThat(requests).filteredOn(request -> request.endsWith("?presence")).hasSize(1);
+    }
+  }
+
+  @Test
   void theTimeoutCoversTheBody() {
     responses.add(exchange -> {
       exchange.sendResponseHeaders(200, 100);
@@ -243,13 +329,17 @@ class ConsulClientTest {
   }
 
   private void respond(int status, String body, String header, String value) {
-    responses.add(exchange -> {
+    responses.add(response(status, body, header, value));
+  }
+
+  private static HttpHandler response(int status, String body, String header, String value) {
+    return exchange -> {
       try (exchange) {
         exchange.getResponseHeaders().add(header, value);
         exchange.sendResponseHeaders(status, 0);
         exchange.getResponseBody().write(body.replace('\'', '"').getBytes(UTF_8));
       }
-    });
+    };
   }
 
   private static void assertFails(Kind kind, Runnable call) {

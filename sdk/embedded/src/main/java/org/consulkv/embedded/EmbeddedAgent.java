@@ -13,7 +13,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.consulkv.autojoin.AutoJoinExtension;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
@@ -65,17 +67,32 @@ public final class EmbeddedAgent implements AutoCloseable {
   private static final int BIND_ATTEMPTS = 3;
 
   private final RunningAgent agent;
+  private final Builder builder;
+
+  /// The configuration with the ports and the node id that this agent got.
+  private final List<String> settings;
+
+  /// The number of stop actions that do not belong to HTTP and DNS.
+  private final int coreActions;
 
   /// Stops the components, last one first. Guarded by this object's lock.
   private final Deque<Runnable> stopActions = new ArrayDeque<>();
 
-  private EmbeddedAgent(ConfigInput input, Builder builder) throws IOException {
+  /// @param beforeListening runs before clients can connect
+  private EmbeddedAgent(List<String> hcl, Builder builder, Consumer<EmbeddedAgent> beforeListening)
+      throws IOException {
+    this.builder = builder;
+    var input =
+        new ConfigInput(builder.directory == null, List.of(), Optional.empty(), hcl, List.of());
     LoadedConfig loaded = load(input);
     loaded.warnings().forEach(LOG::warn);
     RandomSource random = new SystemRandomSource();
     try {
       AgentIdentity identity = AgentIdentity.acquire(loaded.config(), random);
       stopActions.push(identity::close);
+      settings =
+          Stream.concat(hcl.stream(), Stream.of("node_id = \"" + identity.nodeId() + "\""))
+              .toList();
       Clock clock = builder.time == null ? new SystemClock() : builder.time;
       Timers timers = builder.time == null ? startTimers() : builder.time;
       agent =
@@ -94,6 +111,8 @@ public final class EmbeddedAgent implements AutoCloseable {
               AgentNetwork.DEDICATED);
       stopActions.push(agent::close);
       builder.registries.forEach(agent.metrics()::exportTo);
+      coreActions = stopActions.size();
+      beforeListening.accept(this);
       HttpServer http = HttpServer.start(agent);
       stopActions.push(http::close);
       agent.onReload(http::prepare);
@@ -150,6 +169,22 @@ public final class EmbeddedAgent implements AutoCloseable {
       } finally {
         close();
       }
+    }
+  }
+
+  /// Stops only HTTP and DNS, so that no client can write any more.
+  synchronized void closeListeners() {
+    while (stopActions.size() > coreActions) {
+      stopActions.pop().run();
+    }
+  }
+
+  /// Starts the successor of this closed agent, with the same ports and identity.
+  EmbeddedAgent startAgain(Consumer<EmbeddedAgent> beforeListening) {
+    try {
+      return new EmbeddedAgent(settings, builder, beforeListening);
+    } catch (IOException | AgentException e) {
+      throw new IllegalStateException("cannot restart the agent: " + e.getMessage(), e);
     }
   }
 
@@ -304,7 +339,7 @@ public final class EmbeddedAgent implements AutoCloseable {
       HttpServer.prepare();
       for (int attempt = 1; ; attempt++) {
         try {
-          return new EmbeddedAgent(input(), this);
+          return new EmbeddedAgent(hcl(), this, _ -> {});
         } catch (ConfigException e) {
           throw new IllegalArgumentException(e.getMessage(), e);
         } catch (IOException | AgentException e) {
@@ -316,7 +351,7 @@ public final class EmbeddedAgent implements AutoCloseable {
       }
     }
 
-    private ConfigInput input() throws IOException {
+    private List<String> hcl() throws IOException {
       List<String> all = new ArrayList<>();
       StringBuilder defaults =
           new StringBuilder(
@@ -336,7 +371,7 @@ log_level = "info"
       }
       all.add(defaults.append(" }").toString());
       all.addAll(fragments);
-      return new ConfigInput(directory == null, List.of(), Optional.empty(), all, List.of());
+      return all;
     }
   }
 

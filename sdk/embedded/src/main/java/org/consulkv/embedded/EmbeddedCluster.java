@@ -9,16 +9,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.consulkv.mesh.MeshExtension;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.registry.local.Registrations;
 import org.consulkv.server.Server;
 import org.consulkv.server.cluster.embedding.TestControls;
 import org.consulkv.server.cluster.operator.SnapshotOperations;
@@ -27,8 +32,8 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.operation.Action;
 import org.jspecify.annotations.Nullable;
 
-/// Servers in this JVM for tests: you can move their clock, cut the links between them, and reset
-/// their data. Servers are numbered from 0.
+/// Servers in this JVM for tests: you can move their clock, cut the links between them, stop and
+/// restart them, and reset their data. Servers are numbered from 0.
 ///
 /// The clock is real time plus an offset, because retries and batches would never run if it stood
 /// still. A reset restores a snapshot through the log, so it covers every table.
@@ -50,7 +55,11 @@ public final class EmbeddedCluster implements AutoCloseable {
   private final Set<Link> cutLinks = ConcurrentHashMap.newKeySet();
   private final Path directory;
   private byte[] savedState = {};
-  private List<Runnable> savedRegistrations = List.of();
+  private final Map<Integer, Consumer<Registrations>> savedRegistrations = new HashMap<>();
+
+  /// For each stopped server, the action that gives its successor the data that is not on disk.
+  private final Map<Integer, Consumer<EmbeddedAgent>> stopped = new HashMap<>();
+
   private boolean closed;
 
   private record Link(int fromServer, int toPort) {}
@@ -128,7 +137,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private boolean commits(int number) {
     Server server = servers.get(number).server();
-    return server.leads()
+    return !stopped.containsKey(number)
+        && server.leads()
         && connectedTo(number).size() > servers.size() / 2
         && run(server, new TestControls.Commit());
   }
@@ -177,14 +187,73 @@ public final class EmbeddedCluster implements AutoCloseable {
     cutLinks.addAll(List.of(link(one, other), link(other, one)));
   }
 
-  /// Restores all links, and waits until all servers have the same data.
+  /// Stops a server without leaving the cluster. It keeps its data. A stopped server is not
+  /// affected.
+  public synchronized void stop(int number) {
+    EmbeddedAgent server = servers.get(number);
+    if (!stopped.containsKey(number)) {
+      server.closeListeners();
+      stopped.put(number, servers.size() == 1 ? saveMemory(server) : _ -> {});
+      server.close();
+    }
+  }
+
+  /// A single server has no data directory, so its successor restores a snapshot.
+  private Consumer<EmbeddedAgent> saveMemory(EmbeddedAgent server) {
+    byte[] state = save();
+    Consumer<Registrations> registrations = server.running().registrations().checkpoint();
+    return successor -> {
+      successor.awaitReady();
+      registrations.accept(successor.running().registrations());
+      var archive = new ByteArrayInputStream(state);
+      run(successor.server(), new SnapshotOperations.Restore(archive, directory, false));
+    };
+  }
+
+  /// Starts a server again with its data and its ports; stops it first if it is running. If a
+  /// majority can reach it, this waits until it has caught up with a leader.
+  public synchronized void restart(int number) {
+    stop(number);
+    resume(number);
+    if (connectedTo(number).size() > servers.size() / 2) {
+      settle();
+    }
+  }
+
+  private void resume(int number) {
+    if (closed) {
+      throw new IllegalStateException("the cluster is closed");
+    }
+    EmbeddedAgent server =
+        servers.get(number).startAgain(Objects.requireNonNull(stopped.get(number)));
+    servers.set(number, server);
+    runningServers()
+        .forEach(other -> server.running().join(servers.get(other).joinAddress(), false));
+    stopped.remove(number);
+  }
+
+  private IntStream runningServers() {
+    return IntStream.range(0, servers.size()).filter(number -> !stopped.containsKey(number));
+  }
+
+  /// Restores all links, starts the servers that were stopped, and waits until all have the same
+  /// data.
   public synchronized void heal() {
     cutLinks.clear();
+    List.copyOf(stopped.keySet()).forEach(this::resume);
     settle();
   }
 
   /// Saves the current data, services and checks for [#reset].
   public synchronized void checkpoint() {
+    savedState = save();
+    runningServers()
+        .forEach(number ->
+            savedRegistrations.put(
+                number, servers.get(number).running().registrations().checkpoint()));
+  }
+
+  private byte[] save() {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try {
       Server leader = settle();
@@ -192,17 +261,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the state", e);
     }
-    savedState = archive.toByteArray();
-    savedRegistrations =
-        servers.stream().map(server -> server.running().registrations().checkpoint()).toList();
+    return archive.toByteArray();
   }
 
-  /// Returns to the last checkpoint, or to the state after the start. It also restores all links
-  /// and the real date, and removes user events and lock delays. Indexes continue to grow.
+  /// Returns to the last checkpoint, or to the state after the start. It also heals the cluster,
+  /// restores the real date, and removes user events and lock delays. Indexes continue to grow.
   public synchronized void reset() {
     time.resetDate();
     heal();
-    savedRegistrations.forEach(Runnable::run);
+    savedRegistrations.forEach(
+        (number, saved) -> saved.accept(servers.get(number).running().registrations()));
     Polling.until("a leader that restores the state", this::restore);
     servers.forEach(server -> server.running().syncCatalog());
     settle();
@@ -253,7 +321,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private List<EmbeddedAgent> connectedTo(int number) {
-    return IntStream.range(0, servers.size())
+    return runningServers()
         .filter(other -> !cutLinks.contains(link(number, other)))
         .mapToObj(servers::get)
         .toList();

@@ -31,7 +31,7 @@ final class ConsulExtension
       implements AutoCloseable, ExtensionContext.Store.CloseableResource {
     @Override
     public void close() {
-      consul.stop();
+      consul.close();
     }
   }
 

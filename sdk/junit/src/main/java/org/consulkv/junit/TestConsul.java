@@ -114,7 +114,19 @@ public final class TestConsul {
         .forEach(other -> cut(server, other));
   }
 
-  /// Restores all links, and waits until all servers have the same data.
+  /// Stops a server without leaving the cluster. It keeps its data.
+  public void stop(int server) {
+    send("stop-server " + Objects.checkIndex(server, addresses.size()));
+  }
+
+  /// Starts a server again with its data and its address; stops it first if it is running. If a
+  /// majority can reach it, this waits until it has caught up with a leader.
+  public void restart(int server) {
+    send("restart-server " + Objects.checkIndex(server, addresses.size()));
+  }
+
+  /// Restores all links, starts the servers that were stopped, and waits until all have the same
+  /// data.
   public void heal() {
     send("heal");
   }
@@ -139,7 +151,7 @@ public final class TestConsul {
     }
   }
 
-  void stop() {
+  void close() {
     replacedProperties.forEach((name, old) ->
         old.ifPresentOrElse(
             value -> System.setProperty(name, value), () -> System.clearProperty(name)));

@@ -434,12 +434,13 @@ public final class Registrations {
     return true;
   }
 
-  /// Returns an action that restores the services and checks that are registered now. Unchanged
-  /// checks continue to run; TTL checks that are passing now get a heartbeat.
-  public synchronized Runnable checkpoint() {
+  /// Returns an action that restores the services and checks that are registered now, also in a
+  /// restarted agent. Unchanged checks continue to run; TTL checks that are passing now get a
+  /// heartbeat.
+  public synchronized Consumer<Registrations> checkpoint() {
     List<LocalService> services = state.services();
     List<LocalCheck> checks = state.checks();
-    return () -> resetTo(services, checks);
+    return target -> target.resetTo(services, checks);
   }
 
   private synchronized void resetTo(List<LocalService> services, List<LocalCheck> checks) {

@@ -65,6 +65,8 @@ public final class ClusterControl implements UnaryOperator<String> {
       }
       case "advance" -> started().advance(Duration.parse(words.get(1)));
       case "cut" -> started().cut(Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2)));
+      case "stop-server" -> started().stop(Integer.parseInt(words.get(1)));
+      case "restart-server" -> started().restart(Integer.parseInt(words.get(1)));
       case "heal" -> started().heal();
       case "checkpoint" -> started().checkpoint();
       case "reset" -> started().reset();

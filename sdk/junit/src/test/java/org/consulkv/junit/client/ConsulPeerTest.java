@@ -12,6 +12,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.consulkv.client.Consistency;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.ConsulException;
 import org.consulkv.client.FencedLock;
@@ -20,6 +22,7 @@ import org.consulkv.client.KvBinding;
 import org.consulkv.client.KvEntry;
 import org.consulkv.client.LoadBalancer;
 import org.consulkv.client.Locks;
+import org.consulkv.client.Registration;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
@@ -127,6 +130,46 @@ class ConsulPeerTest {
         assertThat(web.next(Duration.ofSeconds(30)).orElseThrow().uri("http")).hasHost("10.0.0.7");
       }
       Await.until(() -> web.instances().isEmpty());
+    }
+  }
+
+  @Test
+  void reportsHealthAndWeightsWithHeartbeatsAlone() {
+    AtomicBoolean healthy = new AtomicBoolean();
+    ServiceInstance instance = ServiceInstance.of("web", "10.0.0.7", 8080).withWeight(5);
+    Registration registration =
+        client
+            .services()
+            .register(
+                instance,
+                Registration.Options.DEFAULT.withTtl(Duration.ofHours(1)).withHealth(healthy::get));
+    healthy.set(true);
+    registration.update();
+    Await.until(() ->
+        client.services().withConsistency(Consistency.STALE).healthy("web").contains(instance));
+  }
+
+  @Test
+  void sharesASemaphoreWithTheLockCommand() throws Exception {
+    Locks.Semaphore semaphore = client.locks().semaphore("pool", 2);
+    FencedLock first = semaphore.acquire();
+    Process command =
+        new ProcessBuilder(
+                RealConsul.executable(),
+                "lock",
+                "-http-addr=127.0.0.1:" + port,
+                "-n=2",
+                "-pass-stdin",
+                "pool",
+                "echo held; cat")
+            .start();
+    try {
+      assertThat(command.inputReader().readLine()).isEqualTo("held");
+      assertThat(semaphore.tryAcquire(Duration.ZERO)).isEmpty();
+      command.getOutputStream().close();
+      assertThat(semaphore.acquire().fence()).isGreaterThan(first.fence());
+    } finally {
+      command.destroyForcibly().onExit().join();
     }
   }
 

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.FencedLock;
@@ -117,6 +121,70 @@ class LocksTest {
               }
             });
     assertThat(holders.take()).isEqualTo("a");
+  }
+
+  @Test
+  void anObserverSeesEachLeaderEvenWithTheSameValue(ConsulClient client) throws Exception {
+    BlockingQueue<Optional<Locks.Leader>> seen = new LinkedBlockingQueue<>();
+    client.locks().watchLeader("leader", seen::add);
+    assertThat(seen.take()).isEmpty();
+    FencedLock first = client.locks().withValue("a").acquire("leader");
+    Locks.Leader former = seen.take().orElseThrow();
+    first.close();
+    assertThat(seen.take()).isEmpty();
+    client.locks().withValue("a").acquire("leader");
+    assertThat(seen.take())
+        .get()
+        .isNotEqualTo(former)
+        .extracting(Locks.Leader::value)
+        .isEqualTo("a");
+  }
+
+  @Test
+  void aSemaphoreNeverHasMoreHoldersThanPermits(ConsulClient client) throws Exception {
+    AtomicInteger holders = new AtomicInteger();
+    Callable<Long> work =
+        () -> {
+          try (FencedLock permit = client.locks().semaphore("pool", 2).acquire()) {
+            assertThat(holders.incrementAndGet()).isLessThanOrEqualTo(2);
+            assertThat(client.kv().transaction(KvOperation.checkHeld(permit)).succeeded()).isTrue();
+            holders.decrementAndGet();
+            return permit.fence();
+          }
+        };
+    try (ExecutorService threads = Executors.newFixedThreadPool(5)) {
+      assertThat(threads.invokeAll(Collections.nCopies(10, work)))
+          .map(Future::get)
+          .doesNotHaveDuplicates();
+    }
+    assertThat(client.kv().keys("")).isEmpty();
+    assertThat(sessions(client)).isZero();
+  }
+
+  @Test
+  void aLostPermitIsFreeOnlyAfterTheLockDelay(TestConsul consul, ConsulClient client)
+      throws Exception {
+    Locks.Semaphore semaphore =
+        client
+            .locks()
+            .withTtl(Duration.ofHours(1))
+            .withLockDelay(Duration.ofMinutes(1))
+            .semaphore("pool/", 2);
+    FencedLock lost = semaphore.acquire();
+    FencedLock kept = semaphore.acquire();
+    String session = lost.key().substring("pool/".length());
+    assertThat(client.kv().getText("pool/.lock").orElseThrow())
+        .contains("\"Limit\":2", "\"" + session + "\":true");
+    assertThatThrownBy(client.locks().semaphore("pool", 3)::acquire)
+        .hasMessageContaining("has 2 permits, not 3");
+
+    client.request("PUT", "/v1/session/destroy/" + session, "");
+    lost.ended().get();
+    assertThat(semaphore.tryAcquire(Duration.ZERO)).isEmpty();
+    consul.advance(Duration.ofSeconds(61));
+    assertThat(semaphore.tryAcquire(Duration.ZERO).orElseThrow().fence())
+        .isGreaterThan(kept.fence());
+    assertThat(kept.isHeld()).isTrue();
   }
 
   private record Candidate(String name, BlockingQueue<String> events)

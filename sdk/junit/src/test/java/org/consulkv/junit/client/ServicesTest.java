@@ -1,8 +1,13 @@
 package org.consulkv.junit.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +22,14 @@ import org.consulkv.client.ServiceChanges;
 import org.consulkv.client.ServiceInstance;
 import org.consulkv.client.Subscription;
 import org.consulkv.junit.ConsulTest;
+import org.consulkv.junit.TestConsul;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @ConsulTest
+@Timeout(60)
 @ProcessTier
 class ServicesTest {
   private static final ServiceInstance ONE =
@@ -69,8 +77,94 @@ class ServicesTest {
   }
 
   @Test
+  void aCallSkipsAnInstanceOnlyIfItCouldNotConnect(ConsulClient client) throws Exception {
+    LoadBalancer web = client.services().balancer("web");
+    assertThatThrownBy(() -> web.call(ServiceInstance::port))
+        .hasMessage("web has no healthy instance");
+    client.services().register(ONE);
+    client.services().register(TWO);
+    Await.until(() -> web.instances().size() == 2);
+    List<ServiceInstance> tried = new ArrayList<>();
+
+    assertThatThrownBy(() ->
+            web.call(instance -> {
+              tried.add(instance);
+              throw new IOException("connection reset");
+            }))
+        .hasMessage("connection reset");
+    assertThat(tried).hasSize(1);
+    assertThatThrownBy(() ->
+            web.call(_ -> {
+              throw new ConnectException();
+            }))
+        .satisfies(error -> assertThat(error.getSuppressed()).hasSize(1));
+
+    tried.clear();
+    for (int i = 0; i < 20; i++) {
+      ServiceInstance answered =
+          web.call(instance -> {
+            tried.add(instance);
+            if (instance.equals(ONE)) {
+              throw new UncheckedIOException(new ConnectException());
+            }
+            return instance;
+          });
+      assertThat(answered).isEqualTo(TWO);
+    }
+    assertThat(tried).filteredOn(ONE::equals).hasSizeBetween(1, 3);
+  }
+
+  @Test
+  void restoresARegistrationWithoutWaitingForAHeartbeat(ConsulClient client) {
+    client.services().register(TWO, Registration.Options.DEFAULT.withTtl(Duration.ofHours(1)));
+    client.request("PUT", "/v1/agent/service/deregister/" + TWO.id(), "");
+    Await.until(() -> client.request("GET", "/v1/agent/services", "").contains(TWO.id()));
+  }
+
+  @Test
+  void aHealthCheckThatThrowsLetsTheTtlExpire(TestConsul consul) {
+    AtomicBoolean broken = new AtomicBoolean();
+    try (ConsulClient client = ConsulClient.builder(consul.address()).onError(_ -> {}).build()) {
+      client
+          .services()
+          .register(
+              TWO,
+              Registration.Options.DEFAULT
+                  .withTtl(SHORT_TTL)
+                  .withHealth(() -> {
+                    if (broken.get()) {
+                      throw new IllegalStateException("a bug");
+                    }
+                    return true;
+                  }));
+      broken.set(true);
+      Await.until(() -> client.request("GET", "/v1/agent/checks", "").contains("TTL expired"));
+    }
+  }
+
+  @Test
+  void balancersStillFollowWhileTheClientDrains(TestConsul consul, ConsulClient other)
+      throws InterruptedException {
+    ConsulClient client = ConsulClient.of(consul.address());
+    LoadBalancer web = client.services().balancer("web");
+    var options = Registration.Options.DEFAULT.withDrain(Duration.ofHours(1));
+    client.services().register(ONE, options);
+    client.services().register(TWO, options);
+    Await.until(() -> web.instances().size() == 2);
+
+    Thread closing = Thread.ofPlatform().start(client::close);
+    Await.until(() -> web.instances().isEmpty());
+    assertThat(closing.isAlive()).isTrue();
+    closing.interrupt();
+    closing.join();
+
+    other.services().register(ONE, options.withHealth(() -> false)).close(); // does not wait
+  }
+
+  @Test
   void registersNamedPortsAndALocality(ConsulClient client) {
-    ServiceInstance instance = TWO.withPorts(Map.of("http", 2, "grpc", 3)).withLocality("eu", "a");
+    ServiceInstance instance =
+        TWO.withPorts(Map.of("http", 2, "grpc", 3)).withLocality("eu", "a").withWeight(7);
     client.services().register(instance);
     Await.until(() -> client.services().healthy("web").contains(instance));
   }

@@ -6,9 +6,10 @@ import static org.consulkv.client.KvOperation.put;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.consulkv.client.ConfigBinding;
+import org.consulkv.client.ConfigSource;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Kv;
-import org.consulkv.client.KvView;
 import org.consulkv.junit.ConsulTest;
 import org.consulkv.junit.TestConsul;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @ConsulTest
 @Timeout(60)
 @ProcessTier
-class KvViewTest {
+class ConfigBindingTest {
   record Range(int min, int max) {
     Range {
       if (min > max) {
@@ -35,7 +36,7 @@ class KvViewTest {
     try (ConsulClient client = ConsulClient.builder(agent.address()).onError(errors::add).build()) {
       Kv kv = client.kv();
       kv.transaction(put("range/min", "1"), put("range/max", "2"), put("ranges", "other"));
-      KvView<Range> view = kv.view("range", Range.class, seen::add);
+      ConfigBinding<Range> binding = kv.configuration("range", Range.class, seen::add);
       assertThat(seen.poll()).isEqualTo(new Range(1, 2));
 
       kv.put("range/unused", "x");
@@ -43,19 +44,33 @@ class KvViewTest {
       assertThat(errors.take()).hasMessageContaining("min exceeds max");
       kv.deletePrefix("range/");
       assertThat(errors.take()).hasMessageContaining("missing");
-      assertThat(view.problem()).contains("the key range/min is missing");
-      assertThat(view.get()).isEqualTo(new Range(1, 2));
+      assertThat(binding.problem()).contains("the key range/min is missing");
+      assertThat(binding.get()).isEqualTo(new Range(1, 2));
 
       kv.transaction(put("range/min", "5"), put("range/max", "6"));
-      assertThat(seen.take()).isEqualTo(new Range(5, 6)).isEqualTo(view.get());
-      assertThat(view.problem()).isEmpty();
+      assertThat(seen.take()).isEqualTo(new Range(5, 6)).isEqualTo(binding.get());
+      assertThat(binding.problem()).isEmpty();
       assertThat(errors).isEmpty();
     }
   }
 
   @Test
+  void followsAnOverrideAndItsRemoval(ConsulClient client) throws InterruptedException {
+    Kv kv = client.kv();
+    kv.transaction(put("all/min", "1"), put("app/max", "2"));
+    BlockingQueue<Range> seen = new LinkedBlockingQueue<>();
+    kv.configuration(ConfigSource.of("all", "app"), Range.class, seen::add);
+    assertThat(seen).containsExactly(new Range(1, 2));
+    seen.clear();
+    kv.put("app/min", "2");
+    assertThat(seen.take()).isEqualTo(new Range(2, 2));
+    kv.delete("app/min");
+    assertThat(seen.take()).isEqualTo(new Range(1, 2));
+  }
+
+  @Test
   void failsAtOnceWithoutAValidRecord(ConsulClient client) {
-    assertThatThrownBy(() -> client.kv().view("range/", Range.class))
+    assertThatThrownBy(() -> client.kv().configuration("range/", Range.class))
         .hasMessage("the key range/min is missing");
   }
 }

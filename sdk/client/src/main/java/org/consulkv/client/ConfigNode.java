@@ -1,0 +1,174 @@
+package org.consulkv.client;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// One setting, as each folder of a configuration has it. Its parts are either the keys below it or
+/// the contents of its value: JSON, or a list with commas. The type that is bound decides whether a
+/// value has parts. Errors name keys but no values, which may be secrets.
+///
+/// @param key names the setting if no folder has it
+/// @param layers one for each folder that has the setting; the last one has precedence
+record ConfigNode(String key, List<Layer> layers) {
+  /// A key, or a part of a value, with the keys below it.
+  ///
+  /// @param entries the values of the key and of all keys below it
+  record Layer(String key, String folder, Map<String, String> entries) {
+    static Layer ofValue(String key, String value) {
+      return new Layer(key, key + "/", Map.of(key, value));
+    }
+
+    /// The value without white space around it; empty if the parts are keys.
+    private String inline() {
+      String value = entries.getOrDefault(key, "").strip();
+      if (!value.isEmpty() && entries.size() > 1) {
+        throw new IllegalArgumentException(key + " has both a value and keys below it: delete one");
+      }
+      return value;
+    }
+
+    private Map<String, Layer> fields() {
+      String value = inline();
+      if (!value.isEmpty() && !value.startsWith("{")) {
+        throw new IllegalArgumentException(key + " must be a folder or a JSON object");
+      }
+      return value.isEmpty() ? subkeys() : json(value);
+    }
+
+    /// Keys are ordered by name; numerically if all names are numbers.
+    private List<Layer> items() {
+      String value = inline();
+      if (value.isEmpty()) {
+        Map<String, Layer> subkeys = subkeys();
+        List<Layer> items = new ArrayList<>(subkeys.values());
+        if (subkeys.keySet().stream().allMatch(name -> name.matches("0|[1-9][0-9]*"))) {
+          items.sort(Comparator.comparingInt(item -> item.key().length()));
+        }
+        return items;
+      }
+      if (value.startsWith("{")) {
+        throw new IllegalArgumentException(
+            key + " must be a folder, a JSON array or a list with commas");
+      }
+      if (value.startsWith("[") && !value.matches("(?s)\\[[0-9a-fA-F]*:.*")) { // not [::1]:80
+        return List.copyOf(json(value).values());
+      }
+      String[] parts = value.split(",", -1);
+      return IntStream.range(0, parts.length)
+          .mapToObj(number -> ofValue(folder + number, parts[number].strip()))
+          .toList();
+    }
+
+    private Map<String, Layer> subkeys() {
+      Map<String, Layer> subkeys = new TreeMap<>();
+      entries.forEach((path, value) -> {
+        if (path.startsWith(folder)) {
+          String name = path.substring(folder.length()).split("/", 2)[0];
+          subkeys
+              .computeIfAbsent(
+                  name, absent -> new Layer(folder + name, folder + name + "/", new TreeMap<>()))
+              .entries()
+              .put(path, value);
+        }
+      });
+      return subkeys;
+    }
+
+    @SuppressWarnings("UnusedException") // the cause quotes the value
+    private Map<String, Layer> json(String value) {
+      try {
+        Map<String, Layer> members = new LinkedHashMap<>();
+        Json.members(value)
+            .forEach((name, text) -> members.put(name, ofValue(folder + name, text)));
+        return members;
+      } catch (IOException e) {
+        throw new IllegalArgumentException("the value of " + key + " is not valid JSON");
+      }
+    }
+  }
+
+  /// @param entries those of each folder
+  static ConfigNode root(List<String> folders, List<List<KvEntry>> entries) {
+    List<Layer> layers = new ArrayList<>();
+    for (int i = 0; i < folders.size(); i++) {
+      Map<String, String> values = new TreeMap<>();
+      entries.get(i).stream()
+          .filter(entry -> !entry.key().endsWith("/"))
+          .forEach(entry -> values.put(entry.key(), entry.text()));
+      layers.add(new Layer(folders.get(i), folders.get(i), values));
+    }
+    return of(layers);
+  }
+
+  private static ConfigNode of(List<Layer> layers) {
+    return new ConfigNode(layers.get(layers.size() - 1).key(), layers);
+  }
+
+  boolean exists() {
+    return !layers.isEmpty();
+  }
+
+  String folder() {
+    return key.isEmpty() || key.endsWith("/") ? key : key + "/";
+  }
+
+  Object parse(ValueFormat format) {
+    for (int i = layers.size() - 1; i >= 0; i--) {
+      String text = layers.get(i).entries().get(layers.get(i).key());
+      if (text != null) {
+        return format.parse(layers.get(i).key(), text);
+      }
+    }
+    throw new IllegalArgumentException("the key " + key + " is missing");
+  }
+
+  /// The fields of all layers, by their exact names.
+  Map<String, ConfigNode> fields() {
+    Map<String, List<Layer>> merged = new TreeMap<>();
+    for (Layer layer : layers) {
+      layer
+          .fields()
+          .forEach((name, field) ->
+              merged.computeIfAbsent(name, absent -> new ArrayList<>()).add(field));
+    }
+    Map<String, ConfigNode> fields = new TreeMap<>();
+    merged.forEach((name, field) -> fields.put(name, of(field)));
+    return fields;
+  }
+
+  /// The field for a component of a record, in any spelling.
+  ConfigNode field(String component) {
+    String wanted = ValueFormat.normalize(component);
+    List<Layer> found = new ArrayList<>();
+    for (Layer layer : layers) {
+      List<Layer> spellings =
+          layer.fields().entrySet().stream()
+              .filter(field -> ValueFormat.normalize(field.getKey()).equals(wanted))
+              .map(Map.Entry::getValue)
+              .toList();
+      if (spellings.size() > 1) {
+        throw new IllegalArgumentException(
+            spellings.get(0).key()
+                + " and "
+                + spellings.get(1).key()
+                + " are the same setting: delete one");
+      }
+      found.addAll(spellings);
+    }
+    return found.isEmpty() ? new ConfigNode(folder() + component, found) : of(found);
+  }
+
+  /// The items of the last layer.
+  Stream<ConfigNode> items() {
+    return exists()
+        ? layers.get(layers.size() - 1).items().stream().map(item -> of(List.of(item)))
+        : Stream.empty();
+  }
+}
