@@ -127,6 +127,30 @@ CLSS public abstract interface java.util.function.Supplier<%0 extends java.lang.
  anno 0 java.lang.FunctionalInterface()
 meth public abstract {java.util.function.Supplier%0} get()
 
+CLSS public final org.consulkv.client.ConfigBinding<%0 extends java.lang.Record>
+intf java.util.function.Supplier<{org.consulkv.client.ConfigBinding%0}>
+intf org.consulkv.client.Watch
+meth public boolean isStale()
+meth public java.util.Optional<java.lang.String> problem()
+meth public void close()
+meth public {org.consulkv.client.ConfigBinding%0} get()
+supr java.lang.Object
+hfds binder,listener,problem,updating,value,watches
+
+CLSS public final org.consulkv.client.ConfigSource
+meth public !varargs static org.consulkv.client.ConfigSource of(java.lang.String[])
+meth public <%0 extends java.lang.Object> org.consulkv.client.ConfigSource withConverter(java.lang.Class<{%%0}>,java.util.function.Function<java.lang.String,? extends {%%0}>)
+supr java.lang.Object
+hfds converters,folders
+
+CLSS public final !enum org.consulkv.client.Consistency
+fld public final static org.consulkv.client.Consistency CONSISTENT
+fld public final static org.consulkv.client.Consistency DEFAULT
+fld public final static org.consulkv.client.Consistency STALE
+meth public static org.consulkv.client.Consistency valueOf(java.lang.String)
+meth public static org.consulkv.client.Consistency[] values()
+supr java.lang.Enum<org.consulkv.client.Consistency>
+
 CLSS public final org.consulkv.client.ConsulClient
 innr public final static Builder
 intf java.lang.AutoCloseable
@@ -140,27 +164,38 @@ meth public static org.consulkv.client.ConsulClient of(java.util.List<java.net.U
 meth public static org.consulkv.client.ConsulClient$Builder builder(java.net.URI)
 meth public static org.consulkv.client.ConsulClient$Builder builder(java.util.List<java.net.URI>)
 meth public static org.consulkv.client.ConsulClient$Builder builderFromEnvironment()
+meth public static org.consulkv.client.ConsulClient$Builder builderFromEnvironment(java.util.Map<java.lang.String,java.lang.String>)
 meth public void close()
 supr java.lang.Object
-hfds background,transport
+hfds background,reads,transport
 
 CLSS public final static org.consulkv.client.ConsulClient$Builder
  outer org.consulkv.client.ConsulClient
 meth public org.consulkv.client.ConsulClient build()
+meth public org.consulkv.client.ConsulClient$Builder addresses(java.util.List<java.net.URI>)
+meth public org.consulkv.client.ConsulClient$Builder basicAuth(java.lang.String,java.lang.String)
+meth public org.consulkv.client.ConsulClient$Builder caCertificates(java.nio.file.Path)
+meth public org.consulkv.client.ConsulClient$Builder clientCertificate(java.nio.file.Path,java.nio.file.Path)
 meth public org.consulkv.client.ConsulClient$Builder datacenter(java.lang.String)
 meth public org.consulkv.client.ConsulClient$Builder httpClient(java.net.http.HttpClient)
+meth public org.consulkv.client.ConsulClient$Builder namespace(java.lang.String)
 meth public org.consulkv.client.ConsulClient$Builder onError(java.util.function.Consumer<? super java.lang.RuntimeException>)
+meth public org.consulkv.client.ConsulClient$Builder partition(java.lang.String)
+meth public org.consulkv.client.ConsulClient$Builder stateDirectory(java.nio.file.Path)
 meth public org.consulkv.client.ConsulClient$Builder timeout(java.time.Duration)
+meth public org.consulkv.client.ConsulClient$Builder tlsServerName(java.lang.String)
+meth public org.consulkv.client.ConsulClient$Builder tlsVerify(boolean)
 meth public org.consulkv.client.ConsulClient$Builder token(java.lang.String)
+meth public org.consulkv.client.ConsulClient$Builder tokenFile(java.nio.file.Path)
 supr java.lang.Object
-hfds addresses,datacenter,http,onError,timeout,token
+hfds addresses,basicAuth,environment,http,onError,scope,stateDirectory,timeout,tls,token,tokenFile
 
 CLSS public final org.consulkv.client.ConsulException
 innr public final static !enum Kind
 meth public int status()
 meth public org.consulkv.client.ConsulException$Kind kind()
 supr java.lang.RuntimeException
-hfds kind,status
+hfds MAX_CAUSES,TOO_MANY_REQUESTS,kind,retryAfter,status
 
 CLSS public final static !enum org.consulkv.client.ConsulException$Kind
  outer org.consulkv.client.ConsulException
@@ -168,6 +203,7 @@ fld public final static org.consulkv.client.ConsulException$Kind CONNECTION_LOST
 fld public final static org.consulkv.client.ConsulException$Kind DENIED
 fld public final static org.consulkv.client.ConsulException$Kind INTERRUPTED
 fld public final static org.consulkv.client.ConsulException$Kind MALFORMED_RESPONSE
+fld public final static org.consulkv.client.ConsulException$Kind NO_INSTANCE
 fld public final static org.consulkv.client.ConsulException$Kind REFUSED
 fld public final static org.consulkv.client.ConsulException$Kind SERVER_ERROR
 fld public final static org.consulkv.client.ConsulException$Kind TIMEOUT
@@ -185,12 +221,14 @@ meth public java.util.concurrent.CompletableFuture<org.consulkv.client.FencedLoc
 meth public long fence()
 meth public void close()
 supr java.lang.Object
-hfds RETRY_DELAY,ended,fence,key,monitor,session
+hfds RETRY_DELAY,ended,fence,monitor,session
 
 CLSS public final org.consulkv.client.Kv
 meth public !varargs org.consulkv.client.TxnResult transaction(org.consulkv.client.KvOperation[])
-meth public <%0 extends java.lang.Record> org.consulkv.client.KvView<{%%0}> view(java.lang.String,java.lang.Class<{%%0}>)
-meth public <%0 extends java.lang.Record> org.consulkv.client.KvView<{%%0}> view(java.lang.String,java.lang.Class<{%%0}>,java.util.function.Consumer<? super {%%0}>)
+meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0}> configuration(java.lang.String,java.lang.Class<{%%0}>)
+meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0}> configuration(java.lang.String,java.lang.Class<{%%0}>,java.util.function.Consumer<? super {%%0}>)
+meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0}> configuration(org.consulkv.client.ConfigSource,java.lang.Class<{%%0}>)
+meth public <%0 extends java.lang.Record> org.consulkv.client.ConfigBinding<{%%0}> configuration(org.consulkv.client.ConfigSource,java.lang.Class<{%%0}>,java.util.function.Consumer<? super {%%0}>)
 meth public boolean bind(java.lang.String,org.consulkv.client.KvBinding)
 meth public boolean compareAndSet(java.lang.String,long,java.lang.String)
 meth public boolean heartbeat(java.lang.String)
@@ -202,13 +240,14 @@ meth public java.util.List<org.consulkv.client.KvHealth> listHealth(java.lang.St
 meth public java.util.Optional<java.lang.String> getText(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvHealth> health(java.lang.String)
+meth public org.consulkv.client.Kv withConsistency(org.consulkv.client.Consistency)
 meth public org.consulkv.client.KvHistory history()
 meth public org.consulkv.client.PassingKeys passing()
-meth public org.consulkv.client.Subscription stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.KvChanges>)
-meth public org.consulkv.client.Subscription watch(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.KvEntry>>)
-meth public org.consulkv.client.Subscription watchPrefix(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
 meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulkv.client.KvOperation>)
 meth public org.consulkv.client.TxnResult transaction(java.util.List<org.consulkv.client.KvOperation>,java.util.List<org.consulkv.client.KvOperation>,java.util.List<org.consulkv.client.KvOperation>)
+meth public org.consulkv.client.Watch stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.KvChanges>)
+meth public org.consulkv.client.Watch watch(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.KvEntry>>)
+meth public org.consulkv.client.Watch watchPrefix(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
 meth public void delete(java.lang.String)
 meth public void deletePrefix(java.lang.String)
 meth public void put(java.lang.String,byte[])
@@ -216,7 +255,7 @@ meth public void put(java.lang.String,java.lang.String)
 meth public void put(java.lang.String,java.lang.String,java.time.Duration)
 meth public void put(java.lang.String,java.lang.String,org.consulkv.client.KvBinding)
 supr java.lang.Object
-hfds background,transport
+hfds reads,transport
 
 CLSS public final org.consulkv.client.KvBinding
 fld public final static java.lang.String VALUE = "{value}"
@@ -304,7 +343,7 @@ meth public java.util.List<org.consulkv.client.KvHistory$Change> changes(java.la
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String,java.time.Duration)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String,long)
 supr java.lang.Object
-hfds transport
+hfds reads
 
 CLSS public final static org.consulkv.client.KvHistory$Change
  outer org.consulkv.client.KvHistory
@@ -340,51 +379,118 @@ meth public static org.consulkv.client.KvOperation put(java.lang.String,java.lan
 supr java.lang.Object
 hfds dependsOnAgent,fields,verb
 
-CLSS public final org.consulkv.client.KvView<%0 extends java.lang.Record>
-intf java.util.function.Supplier<{org.consulkv.client.KvView%0}>
-intf org.consulkv.client.Subscription
-meth public java.util.Optional<java.lang.String> problem()
-meth public void close()
-meth public {org.consulkv.client.KvView%0} get()
-supr java.lang.Object
-hfds binder,listener,problem,value,watch
-
 CLSS public final org.consulkv.client.LoadBalancer
-intf java.lang.AutoCloseable
+innr public abstract interface static Call
+innr public final static Options
+intf org.consulkv.client.Watch
+meth public <%0 extends java.lang.Object, %1 extends java.lang.Exception> {%%0} call(org.consulkv.client.LoadBalancer$Call<{%%0},{%%1}>) throws {%%1},java.lang.InterruptedException
+meth public boolean isStale()
 meth public java.util.List<org.consulkv.client.ServiceInstance> instances()
 meth public java.util.Optional<org.consulkv.client.ServiceInstance> next()
 meth public java.util.Optional<org.consulkv.client.ServiceInstance> next(java.time.Duration) throws java.lang.InterruptedException
 meth public void close()
+meth public void failed(org.consulkv.client.ServiceInstance)
+meth public void succeeded(org.consulkv.client.ServiceInstance)
 supr java.lang.Object
-hfds instances,turn,watch
+hfds instances,name,selector,watch
+
+CLSS public abstract interface static org.consulkv.client.LoadBalancer$Call<%0 extends java.lang.Object, %1 extends java.lang.Exception>
+ outer org.consulkv.client.LoadBalancer
+ anno 0 java.lang.FunctionalInterface()
+meth public abstract {org.consulkv.client.LoadBalancer$Call%0} run(org.consulkv.client.ServiceInstance) throws {org.consulkv.client.LoadBalancer$Call%1},java.lang.InterruptedException
+
+CLSS public final static org.consulkv.client.LoadBalancer$Options
+ outer org.consulkv.client.LoadBalancer
+cons public init(java.lang.String,int,java.time.Duration,java.time.Duration,java.time.Duration)
+fld public final static org.consulkv.client.LoadBalancer$Options DEFAULT
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public int failureLimit()
+meth public java.lang.String zone()
+meth public java.time.Duration ejectionTime()
+meth public java.time.Duration maxEjectionTime()
+meth public java.time.Duration slowStart()
+meth public org.consulkv.client.LoadBalancer$Options withEjectionTime(java.time.Duration,java.time.Duration)
+meth public org.consulkv.client.LoadBalancer$Options withFailureLimit(int)
+meth public org.consulkv.client.LoadBalancer$Options withSlowStart(java.time.Duration)
+meth public org.consulkv.client.LoadBalancer$Options withZone(java.lang.String)
+supr java.lang.Record
+hfds ejectionTime,failureLimit,maxEjectionTime,slowStart,zone
 
 CLSS public final org.consulkv.client.Locks
 innr public abstract interface static LeaderListener
+innr public final Semaphore
+innr public final static Leader
 meth public java.util.Optional<java.lang.String> holder(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.FencedLock> tryAcquire(java.lang.String,java.time.Duration) throws java.lang.InterruptedException
 meth public org.consulkv.client.FencedLock acquire(java.lang.String) throws java.lang.InterruptedException
 meth public org.consulkv.client.Locks withLockDelay(java.time.Duration)
 meth public org.consulkv.client.Locks withTtl(java.time.Duration)
 meth public org.consulkv.client.Locks withValue(java.lang.String)
+meth public org.consulkv.client.Locks$Semaphore semaphore(java.lang.String,int)
 meth public org.consulkv.client.Subscription elect(java.lang.String,org.consulkv.client.Locks$LeaderListener)
+meth public org.consulkv.client.Watch watchLeader(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.Locks$Leader>>)
 supr java.lang.Object
-hfds LOCK_DELAY_POLL,background,settings,transport
+hfds LOCK_DELAY_POLL,background,reads,settings,transport
 hcls Settings
+
+CLSS public final static org.consulkv.client.Locks$Leader
+ outer org.consulkv.client.Locks
+cons public init(java.lang.String,java.lang.String)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.lang.String session()
+meth public java.lang.String value()
+supr java.lang.Record
+hfds session,value
 
 CLSS public abstract interface static org.consulkv.client.Locks$LeaderListener
  outer org.consulkv.client.Locks
 meth public abstract void elected(org.consulkv.client.FencedLock)
 meth public abstract void revoked()
 
+CLSS public final org.consulkv.client.Locks$Semaphore
+ outer org.consulkv.client.Locks
+meth public java.util.Optional<org.consulkv.client.FencedLock> tryAcquire(java.time.Duration) throws java.lang.InterruptedException
+meth public org.consulkv.client.FencedLock acquire() throws java.lang.InterruptedException
+supr java.lang.Object
+hfds permits,prefix
+
 CLSS public final org.consulkv.client.PassingKeys
 meth public java.util.List<org.consulkv.client.KvEntry> list(java.lang.String)
 meth public java.util.Optional<org.consulkv.client.KvEntry> get(java.lang.String)
 meth public org.consulkv.client.LoadBalancer balancer(java.lang.String)
-meth public org.consulkv.client.Subscription stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.KvChanges>)
-meth public org.consulkv.client.Subscription watch(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.KvEntry>>)
-meth public org.consulkv.client.Subscription watchPrefix(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
+meth public org.consulkv.client.LoadBalancer balancer(java.lang.String,org.consulkv.client.LoadBalancer$Options)
+meth public org.consulkv.client.Watch stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.KvChanges>)
+meth public org.consulkv.client.Watch watch(java.lang.String,java.util.function.Consumer<? super java.util.Optional<org.consulkv.client.KvEntry>>)
+meth public org.consulkv.client.Watch watchPrefix(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.KvEntry>>)
 supr java.lang.Object
-hfds ADDRESS,MAX_PORT,background,transport
+hfds ADDRESS,MAX_PORT,reads
+
+CLSS public abstract interface org.consulkv.client.Registration
+innr public final static Options
+intf org.consulkv.client.Subscription
+meth public abstract boolean isRegistered()
+meth public abstract void close()
+meth public abstract void update()
+
+CLSS public final static org.consulkv.client.Registration$Options
+ outer org.consulkv.client.Registration
+cons public init(java.time.Duration,java.time.Duration,java.util.function.BooleanSupplier)
+fld public final static org.consulkv.client.Registration$Options DEFAULT
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.time.Duration drain()
+meth public java.time.Duration ttl()
+meth public java.util.function.BooleanSupplier health()
+meth public org.consulkv.client.Registration$Options withDrain(java.time.Duration)
+meth public org.consulkv.client.Registration$Options withHealth(java.util.function.BooleanSupplier)
+meth public org.consulkv.client.Registration$Options withTtl(java.time.Duration)
+supr java.lang.Record
+hfds drain,health,ttl
 
 CLSS public final org.consulkv.client.ServiceChanges
 cons public init(long,boolean,java.util.Map<org.consulkv.client.ServiceChanges$Id,org.consulkv.client.ServiceInstance>,java.util.Set<org.consulkv.client.ServiceChanges$Id>)
@@ -420,12 +526,13 @@ supr java.lang.Object
 hfds keys,leafWatch,roots,rootsWatch,service,transport
 
 CLSS public final org.consulkv.client.ServiceInstance
-cons public init(java.lang.String,java.lang.String,java.lang.String,int,java.util.List<java.lang.String>,java.util.Map<java.lang.String,java.lang.String>,java.util.Map<java.lang.String,java.lang.Integer>,java.lang.String,java.lang.String)
+cons public init(java.lang.String,java.lang.String,java.lang.String,int,java.util.List<java.lang.String>,java.util.Map<java.lang.String,java.lang.String>,java.util.Map<java.lang.String,java.lang.Integer>,java.lang.String,java.lang.String,int)
 meth public !varargs org.consulkv.client.ServiceInstance withTags(java.lang.String[])
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
 meth public int port()
+meth public int weight()
 meth public java.lang.String host()
 meth public java.lang.String id()
 meth public java.lang.String name()
@@ -439,19 +546,22 @@ meth public org.consulkv.client.ServiceInstance withId(java.lang.String)
 meth public org.consulkv.client.ServiceInstance withLocality(java.lang.String,java.lang.String)
 meth public org.consulkv.client.ServiceInstance withMeta(java.util.Map<java.lang.String,java.lang.String>)
 meth public org.consulkv.client.ServiceInstance withPorts(java.util.Map<java.lang.String,java.lang.Integer>)
+meth public org.consulkv.client.ServiceInstance withWeight(int)
 meth public static org.consulkv.client.ServiceInstance of(java.lang.String,java.lang.String,int)
 supr java.lang.Record
-hfds host,id,meta,name,port,ports,region,tags,zone
+hfds MAX_WEIGHT,host,id,meta,name,port,ports,region,tags,weight,zone
 
 CLSS public final org.consulkv.client.Services
 meth public !varargs java.util.List<org.consulkv.client.ServiceInstance> healthy(java.lang.String,java.lang.String[])
 meth public !varargs org.consulkv.client.LoadBalancer balancer(java.lang.String,java.lang.String[])
-meth public !varargs org.consulkv.client.Subscription stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.ServiceChanges>,java.lang.String[])
-meth public !varargs org.consulkv.client.Subscription watch(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.ServiceInstance>>,java.lang.String[])
-meth public org.consulkv.client.Subscription register(org.consulkv.client.ServiceInstance)
-meth public org.consulkv.client.Subscription register(org.consulkv.client.ServiceInstance,java.time.Duration,java.util.function.BooleanSupplier)
+meth public !varargs org.consulkv.client.LoadBalancer balancer(java.lang.String,org.consulkv.client.LoadBalancer$Options,java.lang.String[])
+meth public !varargs org.consulkv.client.Watch stream(java.lang.String,java.util.function.Consumer<? super org.consulkv.client.ServiceChanges>,java.lang.String[])
+meth public !varargs org.consulkv.client.Watch watch(java.lang.String,java.util.function.Consumer<? super java.util.List<org.consulkv.client.ServiceInstance>>,java.lang.String[])
+meth public org.consulkv.client.Registration register(org.consulkv.client.ServiceInstance)
+meth public org.consulkv.client.Registration register(org.consulkv.client.ServiceInstance,org.consulkv.client.Registration$Options)
+meth public org.consulkv.client.Services withConsistency(org.consulkv.client.Consistency)
 supr java.lang.Object
-hfds DEFAULT_TTL,background,transport
+hfds reads
 
 CLSS public abstract interface org.consulkv.client.Subscription
 intf java.lang.AutoCloseable
@@ -479,6 +589,10 @@ meth public int operation()
 meth public java.lang.String message()
 supr java.lang.Record
 hfds message,operation
+
+CLSS public abstract interface org.consulkv.client.Watch
+intf org.consulkv.client.Subscription
+meth public abstract boolean isStale()
 
 CLSS abstract interface org.consulkv.client.package-info
  anno 0 org.jspecify.annotations.NullMarked()

@@ -55,7 +55,7 @@ meth public static org.consulkv.embedded.EmbeddedAgent start()
 meth public static org.consulkv.embedded.EmbeddedAgent$Builder builder()
 meth public void close()
 supr java.lang.Object
-hfds BIND_ATTEMPTS,LOG,agent,stopActions
+hfds BIND_ATTEMPTS,LOG,agent,builder,coreActions,settings,stopActions
 hcls ApplicationLog
 
 CLSS public final static org.consulkv.embedded.EmbeddedAgent$Builder
@@ -78,8 +78,10 @@ meth public void close()
 meth public void cut(int,int)
 meth public void heal()
 meth public void reset()
+meth public void restart(int)
+meth public void stop(int)
 supr java.lang.Object
-hfds MAX_ADVANCE,MAX_SERVERS,MAX_SETTLE_ROUNDS,MAX_STEPS,closed,cutLinks,directory,savedRegistrations,savedState,servers,time
+hfds MAX_ADVANCE,MAX_SERVERS,MAX_SETTLE_ROUNDS,MAX_STEPS,closed,cutLinks,directory,savedRegistrations,savedState,servers,stopped,time
 hcls Link
 
 CLSS abstract interface org.consulkv.embedded.package-info

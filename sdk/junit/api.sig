@@ -89,6 +89,8 @@ meth public void advance(java.time.Duration)
 meth public void cut(int,int)
 meth public void heal()
 meth public void isolate(int)
+meth public void restart(int)
+meth public void stop(int)
 supr java.lang.Object
 hfds PROPERTY_PREFIXES,addresses,classClients,control,dnsPort,inTest,replacedProperties,settings,testClients
 

@@ -3,7 +3,9 @@ package org.consulkv.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -16,9 +18,12 @@ final class Failover {
   private static final long MAX_JITTER_MILLIS = 200;
 
   private final List<String> addresses;
+  private final CountDownLatch closed;
   private final AtomicInteger current = new AtomicInteger();
 
-  Failover(List<String> addresses) {
+  /// @param closed ends a pause when the client is closed
+  Failover(List<String> addresses, CountDownLatch closed) {
+    this.closed = closed;
     this.addresses = List.copyOf(addresses);
   }
 
@@ -65,7 +70,7 @@ final class Failover {
   }
 
   /// Returns false at once if the time does not suffice for the pause and another request.
-  private static boolean awaitRetry(ConsulException refusal, Duration remaining) {
+  private boolean awaitRetry(ConsulException refusal, Duration remaining) {
     long pauseMillis =
         Math.max(0, refusal.retryAfter().toMillis())
             + ThreadLocalRandom.current().nextLong(MAX_JITTER_MILLIS / 4, MAX_JITTER_MILLIS);
@@ -73,8 +78,7 @@ final class Failover {
       return false;
     }
     try {
-      Thread.sleep(pauseMillis);
-      return true;
+      return !closed.await(pauseMillis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       throw ConsulException.interrupted("the pause after status 429", e);
     }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /// Registers an instance, sends its heartbeats, and keeps its [Presence] open.
@@ -38,12 +40,14 @@ final class ServiceRegistration implements Registration {
   /// The addresses of the agents that may have the instance.
   private final Set<String> holders = ConcurrentHashMap.newKeySet();
 
+  private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+
   private String definedAt = "";
   private long heartbeatNanos;
   private boolean skipsHeartbeat;
   private volatile boolean registered;
   private volatile boolean wasHealthy;
-  private volatile long stoppedNanos;
+
   private boolean stopped; // guarded by this object's lock
 
   ServiceRegistration(
@@ -83,21 +87,24 @@ final class ServiceRegistration implements Registration {
   @Override
   public void close() {
     stop();
-    long drainNanos = wasHealthy ? TimeUnit.NANOSECONDS.convert(options.drain()) : 0;
     try {
-      TimeUnit.NANOSECONDS.sleep(drainNanos - (System.nanoTime() - stoppedNanos));
+      drained.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the timer of a drain failed", e);
     }
     background.registrations().remove(this);
   }
 
   /// Deregisters the instance and starts the drain time.
+  @SuppressWarnings("FutureReturnValueIgnored") // it is the same future
   synchronized void stop() {
     if (!stopped) {
       stopped = true;
       task.close();
-      stoppedNanos = System.nanoTime();
+      long drainNanos = wasHealthy ? TimeUnit.NANOSECONDS.convert(options.drain()) : 0;
+      drained.completeOnTimeout(true, drainNanos, TimeUnit.NANOSECONDS);
     }
   }
 

@@ -20,10 +20,10 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -57,7 +57,7 @@ final class Transport implements AutoCloseable {
   private final HttpClient http;
   private final boolean ownsHttp;
   private final Set<Runnable> cancellations;
-  private final AtomicBoolean closed;
+  private final CountDownLatch closed;
 
   /// @param ownsHttp whether closing this object stops the HTTP client
   Transport(
@@ -67,12 +67,14 @@ final class Transport implements AutoCloseable {
       Duration timeout,
       HttpClient http,
       boolean ownsHttp) {
+    this.closed = new CountDownLatch(1);
     this.failover =
         new Failover(
             addresses.stream()
                 .map(address -> address.toString().replaceFirst("/$", ""))
                 .distinct()
-                .toList());
+                .toList(),
+            closed);
     this.extension = "";
     this.credentials = credentials;
     this.scope = scope;
@@ -80,7 +82,6 @@ final class Transport implements AutoCloseable {
     this.ownsHttp = ownsHttp;
     this.http = http;
     this.cancellations = ConcurrentHashMap.newKeySet();
-    this.closed = new AtomicBoolean();
   }
 
   private Transport(Transport base, Failover failover, String extension, Duration timeout) {
@@ -233,7 +234,7 @@ final class Transport implements AutoCloseable {
   }
 
   private Transport with(List<String> addresses, Duration limit) {
-    return new Transport(this, new Failover(addresses), extension, limit);
+    return new Transport(this, new Failover(addresses, closed), extension, limit);
   }
 
   /// Runs requests that change the local state of one agent, and starts again with the next agent
@@ -389,14 +390,14 @@ final class Transport implements AutoCloseable {
   }
 
   private void requireOpen() {
-    if (closed.get()) {
+    if (closed.getCount() == 0) {
       throw new IllegalStateException("the client is closed");
     }
   }
 
   @Override
   public void close() {
-    closed.set(true);
+    closed.countDown();
     cancellations.forEach(Runnable::run);
     // Before Java 21, only the garbage collector stops an HTTP client.
     if (ownsHttp && Runtime.version().feature() >= 21) {

@@ -65,11 +65,16 @@ class ForbiddenApisTest {
         .noneMatch(line -> line.contains("org.consulkv.interop.snapshot."));
   }
 
+  /// The Java client cannot depend on `base`, so it has one such place of its own.
   @Test
   void filesAreRenamedInOnePlaceOnly() throws Exception {
     List<Path> others =
         Repository.modules().stream().filter(module -> !module.endsWith("base")).toList();
-    assertThat(violations(others, "renames.txt")).isEmpty();
+    assertThat(violations(others, "renames.txt"))
+        .map(CALLING_FILE::matcher)
+        .filteredOn(Matcher::find)
+        .map(call -> call.group(1))
+        .containsExactly("StateDirectory");
   }
 
   @Test

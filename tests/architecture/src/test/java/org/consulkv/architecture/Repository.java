@@ -19,7 +19,10 @@ final class Repository {
 
   /// The directory of the module with this name, such as `core/state` for `state`.
   static Path module(String name) {
-    return projects().filter(folder -> folder.endsWith(name)).findAny().orElseThrow();
+    return projects()
+        .filter(folder -> folder.endsWith(name) && !folder.equals(ROOT))
+        .findAny()
+        .orElseThrow();
   }
 
   static Path classes(Path module) {
