@@ -28,6 +28,7 @@ import org.consulkv.routing.router.Cluster;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.Read;
+import org.consulkv.server.engine.permission.Permission;
 import org.consulkv.server.format.json.JsonObject;
 import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.text.GoNumberParser;
@@ -64,6 +65,15 @@ public final class KvRoutes {
   /// Denies a request before its body is parsed. The operation authorizes the checks.
   private static final Guard BIND =
       Guard.of("key:write", request -> KvPermissions.write(new Key(request.rest()), false));
+
+  /// A presence request must not wait for its turn, or stay open, without the permission.
+  private static final Guard HEARTBEAT =
+      Guard.of(
+          "key:write",
+          request ->
+              request.query().has(Parameter.PRESENCE)
+                  ? KvPermissions.write(new Key(request.rest()), false)
+                  : Permission.NONE);
 
   private final ReadHandler reading;
   private final Clock clock;
@@ -157,7 +167,7 @@ public final class KvRoutes {
             routes
                 .at("/v1/kv-heartbeat/{key}")
                 .with(Route.Trait.HEARTBEAT, Route.Trait.PRESENCE)
-                .on("PUT", Guard.LEFT_TO_OPERATION, this::heartbeat)
+                .on("PUT", HEARTBEAT, this::heartbeat)
                 .describe(
                     "sendKeyHeartbeat",
                     "Set the status of a key's TTL check, and restart its TTL",
@@ -356,7 +366,7 @@ public final class KvRoutes {
       return;
     }
     heartbeat.validate();
-    request.caller().require(KvPermissions.write(key, false));
+
     String datacenter =
         request.datacenter().equals(request.agentDatacenter()) ? "" : request.datacenter();
     CallOptions options = CallOptions.of(request.effectiveToken()).in(datacenter);
