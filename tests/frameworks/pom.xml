@@ -136,8 +136,9 @@
               <executable>sh</executable>
               <arguments>
                 <argument>extract</argument>
-                <argument>../../docs/guides/jvm.md</argument>
                 <argument>${project.build.testSourceDirectory}</argument>
+                <argument>../../docs/guides/jvm.md</argument>
+                <argument>../../docs/guides/service-discovery.md</argument>
               </arguments>
             </configuration>
           </execution>
