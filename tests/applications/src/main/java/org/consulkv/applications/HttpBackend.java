@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;
 import org.consulkv.client.ConsulClient;
@@ -16,7 +17,8 @@ final class HttpBackend {
 
   public static void main(String[] args) throws IOException {
     int port = Integer.parseInt(args[0]);
-    HttpServer server = HttpServer.create(new InetSocketAddress(Calls.HOST, port), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext(
         "/",
