@@ -46,9 +46,14 @@ class StaticAnalysisTest {
   @MethodSource("modules")
   void findsNothingIn(Path module) throws IOException {
     Path folder = Repository.ROOT.resolve(module);
+    // No profile of the analysis compiles tests/applications.
+    Stream<String> uncompiled =
+        module.endsWith("applications")
+            ? Stream.of("src/main/java")
+            : Stream.of("src/test/java", "src/build/java");
     List<Path> sourcePath =
         Stream.concat(
-                Stream.of("src/test/java", "src/build/java").map(folder::resolve),
+                uncompiled.map(folder::resolve),
                 Pom.of(folder).testJars().stream().map(other -> other.resolve("src/test/java")))
             .toList();
 
