@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.consulkv.benchmarks.load.Applications.Call;
 import org.consulkv.benchmarks.load.Workload.Measurement;
@@ -24,13 +25,18 @@ enum FailedCalls implements Scenario {
   GRPC("calls-grpc"),
   SPRING("calls-spring"),
   HAPROXY("calls-haproxy"),
-  SPRING_CLOUD_CONSUL("calls-spring-cloud-consul");
+  SPRING_CLOUD_CONSUL("calls-spring-cloud-consul"),
+  /// Without this setting, Spring Cloud Consul also calls critical instances.
+  SPRING_CLOUD_CONSUL_PASSING("calls-spring-cloud-consul-passing");
 
   private static final int BACKENDS = 3;
 
   /// A phase ends after this time without a failure. It is the timeout of a call, so none that
   /// hangs is missed.
   private static final Duration QUIET = Duration.ofSeconds(5);
+
+  /// A phase ends after this time if its failures continue.
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /// Defaults, except that it repeats no connection and accepts several ports on one address.
   private static final String HAPROXY_CONFIG =
@@ -59,7 +65,8 @@ enum FailedCalls implements Scenario {
 
   @Override
   public Map<String, Measurement> rows(Setting setting) throws IOException {
-    Path consul = this == SPRING_CLOUD_CONSUL ? Path.of(RealConsul.executable()) : setting.consul();
+    boolean isStock = this == SPRING_CLOUD_CONSUL || this == SPRING_CLOUD_CONSUL_PASSING;
+    Path consul = isStock ? Path.of(RealConsul.executable()) : setting.consul();
     try (var applications = new Applications(consul)) {
       List<Integer> ports = Stream.generate(FreePort::next).limit(BACKENDS).toList();
       List<Process> backends = new ArrayList<>();
@@ -72,8 +79,9 @@ enum FailedCalls implements Scenario {
       for (Process backend : backends) {
         awaitDiscovered(applications, backend, start);
       }
-      awaitQuiet(applications);
-
+      if (!awaitQuiet(applications)) {
+        throw new IllegalStateException("calls fail although no backend was stopped");
+      }
       var rows = new LinkedHashMap<String, Measurement>();
       start = System.nanoTime();
       for (int i = 0; i < BACKENDS; i++) {
@@ -97,7 +105,8 @@ enum FailedCalls implements Scenario {
     return switch (this) {
       case JAVA, JAVA_CALL -> Applications.java("HttpBackend", "" + port, "register");
       case GRPC -> Applications.java("GrpcApplication", "" + port);
-      case SPRING, SPRING_CLOUD_CONSUL -> spring("backend", "--server.port=" + port);
+      case SPRING, SPRING_CLOUD_CONSUL, SPRING_CLOUD_CONSUL_PASSING ->
+          spring("backend", "--server.port=" + port);
       case HAPROXY ->
           Stream.concat(
                   Stream.of(
@@ -118,7 +127,7 @@ enum FailedCalls implements Scenario {
       case JAVA -> Applications.java("HttpCaller", "next");
       case JAVA_CALL -> Applications.java("HttpCaller", "call");
       case GRPC -> Applications.java("GrpcApplication");
-      case SPRING, SPRING_CLOUD_CONSUL ->
+      case SPRING, SPRING_CLOUD_CONSUL, SPRING_CLOUD_CONSUL_PASSING ->
           spring("caller", "--spring.main.web-application-type=none");
       case HAPROXY ->
           Applications.java("HttpCaller", "http://127.0.0.1:" + startProxy(applications));
@@ -132,8 +141,7 @@ enum FailedCalls implements Scenario {
         "--spring.application.name=" + name,
         "--server.address=127.0.0.1",
         "--spring.cloud.consul.discovery.hostname=127.0.0.1",
-        // By default it also calls critical instances, so the failures after a kill never end.
-        "--spring.cloud.consul.discovery.query-passing=true",
+        "--spring.cloud.consul.discovery.query-passing=" + (this == SPRING_CLOUD_CONSUL_PASSING),
         this == SPRING ? "--spring.cloud.consul.enabled=false" : "--consul-kv.enabled=false");
   }
 
@@ -165,20 +173,27 @@ enum FailedCalls implements Scenario {
     applications.awaitPassing(BACKENDS);
   }
 
-  private static void awaitQuiet(Applications applications) {
+  /// Returns false if calls still fail after the [#LIMIT].
+  private static boolean awaitQuiet(Applications applications) {
     long start = System.nanoTime();
+    BooleanSupplier isOverdue = () -> System.nanoTime() - start > LIMIT.toNanos();
     applications.await(
         "the end of the failures",
         () -> {
           long from = System.nanoTime() - QUIET.toNanos();
           List<Call> recent = applications.calls(from);
-          return from - start > 0 && !recent.isEmpty() && recent.stream().noneMatch(Call::failed);
+          return isOverdue.getAsBoolean()
+              || (from - start > 0 && !recent.isEmpty() && recent.stream().noneMatch(Call::failed));
         });
+    return !isOverdue.getAsBoolean();
   }
 
   private static Measurement count(Applications applications, long startNanos, String event) {
-    awaitQuiet(applications);
+    boolean ended = awaitQuiet(applications);
     List<Call> calls = applications.calls(startNanos);
+    if (calls.isEmpty()) {
+      throw new IllegalStateException("the caller has stopped");
+    }
     List<Call> failed = calls.stream().filter(Call::failed).toList();
     if (failed.isEmpty()) {
       return Measurement.of(0, "0 of %d calls failed | |", calls.size());
@@ -190,7 +205,7 @@ enum FailedCalls implements Scenario {
         failed.size(),
         calls.size(),
         Duration.ofNanos(failed.getLast().endNanos() - startNanos).toMillis(),
-        event,
+        ended ? event : event + ", and they continue",
         first);
   }
 }
