@@ -21,14 +21,13 @@ public final class Main {
 
   /// Commands that run until they are interrupted. Others are too short to pay for a signal
   /// handler.
-  private static final Set<String> UNTIL_INTERRUPTED = Set.of("lock", "monitor", "watch");
+  private static final Set<String> UNTIL_INTERRUPTED =
+      Set.of("lock", "monitor", "watch", "kv watch", "kv edit", "kv heartbeat", "services run");
 
   public static void main(String[] args) {
     boolean untilInterrupted =
         (args.length > 0 && UNTIL_INTERRUPTED.contains(args[0]))
-            || (args.length > 1
-                && args[0].equals("kv")
-                && (args[1].equals("watch") || args[1].equals("edit")));
+            || (args.length > 1 && UNTIL_INTERRUPTED.contains(String.join(" ", args[0], args[1])));
     if (untilInterrupted) {
       Signals.handleInCommand();
     }

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.consulkv.cli.client.Response;
@@ -61,6 +62,7 @@ class PresenceTest {
                 + """
                 node_name = "%s" server = false retry_join = ["127.0.0.1:%d"] %s
                 discard_check_output = true
+                checks = [{ id = "configured", name = "configured", ttl = "1h" }]
                 """
                     .formatted(name, server.lanPort, more));
     Await.until(() -> agent.get("/v1/health/node/" + name + "?token=root").contains("serfHealth"));
@@ -302,6 +304,22 @@ class PresenceTest {
   }
 
   @Test
+  void leavesConnectionsForHeartbeats() throws IOException {
+    List<Response> open = new ArrayList<>();
+    try (TestAgent agent = clientAgent("small", "limits { http_max_conns_per_client = 20 }")) {
+      var subject = new Subject(Kind.SERVICE, agent, "1h");
+      do {
+        open.add(subject.open(ROOT, ""));
+      } while (open.getLast().status() == 200);
+
+      assertThat(open.getLast().unexpected().text()).contains("429", "?presence is refused");
+      put(agent, subject.heartbeat(), "");
+    } finally {
+      open.forEach(Response::close);
+    }
+  }
+
+  @Test
   void aSessionEndsOnlyWithTheTtlAlsoThroughAnAlias() {
     var subject = new Subject(Kind.SERVICE, client, "1h");
     Response presence = subject.open();
@@ -323,6 +341,23 @@ class PresenceTest {
         "agent/check/register?",
         "{'Name':'%s','ServiceID':'%1$s','TTL':'100ms'}".formatted(subject.name));
     Await.until(() -> locks.stream().noneMatch(this::isLocked));
+  }
+
+  /// Such a check has no type in the catalog.
+  @Test
+  void aSessionSurvivesWithACheckOfTheConfiguration() {
+    String key;
+    try (Response _ =
+        client.client().put("/v1/agent/check/pass/configured?presence&token=root").sendOk()) {
+      key = lock("client", "configured");
+    }
+
+    Await.until(() ->
+        get("health/node/client?filter=CheckID==configured&")
+            .at("/0/Status")
+            .asText()
+            .equals("critical"));
+    assertThat(isLocked(key)).isTrue();
   }
 
   private String statusOnServer(String check) {

@@ -62,9 +62,10 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
 
   private void update() {
     synchronized (updating) {
+      var states = watches.stream().map(QueryWatch::state).toList();
       T next;
       try {
-        next = binder.bind(watches.stream().map(QueryWatch::value).toList());
+        next = binder.bind(states.stream().map(QueryWatch.State::value).toList());
       } catch (IllegalArgumentException e) {
         Optional<String> note =
             watches.stream()
@@ -80,7 +81,9 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
         listener.accept(next);
       }
       // A change of another folder may have been invalid until now.
-      watches.forEach(QueryWatch::save);
+      for (int i = 0; i < states.size(); i++) {
+        watches.get(i).save(states.get(i));
+      }
     }
   }
 }

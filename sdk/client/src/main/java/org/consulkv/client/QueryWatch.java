@@ -45,8 +45,7 @@ final class QueryWatch<T> implements Watch {
   /// False for the data of the agent itself, which has no stale form and may contain private keys.
   private final boolean isReplicated;
 
-  private volatile @Nullable Result result;
-  private volatile @Nullable T value;
+  private volatile @Nullable State<T> state;
   private volatile @Nullable Subscription task;
   private volatile boolean stale;
   private @Nullable T savedValue; // guarded by this object's lock
@@ -60,6 +59,9 @@ final class QueryWatch<T> implements Watch {
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
   record Result(long index, byte[] body, String hiddenNote) {}
 
+  /// A result and its parsed form.
+  record State<T>(Result result, T value) {}
+
   /// Reads the first result.
   QueryWatch(Reads reads, String target, Function<Json, T> parse) {
     this.isReplicated = !target.startsWith("/v1/agent/");
@@ -69,17 +71,17 @@ final class QueryWatch<T> implements Watch {
     this.parse = parse;
     this.token = transport.credentials().token();
     Optional.ofNullable(this.reads.state())
-        .filter(state -> mayBeStale())
-        .flatMap(state -> state.load(target))
+        .filter(directory -> mayBeStale())
+        .flatMap(directory -> directory.load(target))
         .ifPresent(this::accept);
-    savedValue = value;
+    savedValue = state == null ? null : value();
     try {
       stale = !(isReplicated ? readFirst() : acceptCurrent(transport.get(target)));
       if (stale) {
         reads.reportStale(target);
       }
     } catch (ConsulException e) {
-      if (result == null || !e.isTransient()) {
+      if (state == null || !e.isTransient()) {
         throw e;
       }
       stale = true;
@@ -94,28 +96,31 @@ final class QueryWatch<T> implements Watch {
     Runnable delivery =
         () -> {
           listener.accept(value());
-          save();
+          save(state());
         };
     delivery.run();
     task = reads.background().repeat("watch", self -> step(self, delivery), () -> {});
     return this;
   }
 
+  State<T> state() {
+    return Objects.requireNonNull(state);
+  }
+
   T value() {
-    return Objects.requireNonNull(value);
+    return state().value();
   }
 
   String hiddenNote() {
-    return Objects.requireNonNull(result).hiddenNote();
+    return state().result().hiddenNote();
   }
 
-  /// Writes the result to the state directory, if it has changed.
-  synchronized void save() {
-    StateDirectory state = reads.state();
-    T current = value();
-    if (state != null && !current.equals(savedValue)) {
-      savedValue = current;
-      state.save(target, Objects.requireNonNull(result));
+  /// Writes a result to the state directory, if it has changed.
+  synchronized void save(State<T> valid) {
+    StateDirectory directory = reads.state();
+    if (directory != null && !valid.value().equals(savedValue)) {
+      savedValue = valid.value();
+      directory.save(target, valid.result());
     }
   }
 
@@ -217,7 +222,7 @@ final class QueryWatch<T> implements Watch {
 
   private boolean acceptUnlessOlder(Transport.Response response) {
     response.listBody(); // throws for an error, which has no index
-    Result last = result;
+    Result last = state == null ? null : state().result();
     if (last != null && response.index() < last.index()) {
       index = last.index();
       return false;
@@ -232,9 +237,7 @@ final class QueryWatch<T> implements Watch {
   }
 
   private void accept(Result next) {
-    T parsed = parse.apply(Json.parse(next.body()));
-    result = next;
-    value = parsed;
+    state = new State<>(next, parse.apply(Json.parse(next.body())));
     index = Math.max(1, next.index());
   }
 

@@ -55,7 +55,7 @@ final class SemaphoreSession extends LockSession {
     while (true) {
       Transport.Response response = read();
       State state = parse(response);
-      if (state.limit() != limit) {
+      if (state.limit() != limit && state.holders().stream().anyMatch(it -> isAlive(state, it))) {
         throw new IllegalStateException(
             "the semaphore "
                 + folder
@@ -70,12 +70,13 @@ final class SemaphoreSession extends LockSession {
         return new Attempt(0, response.index(), true);
       }
       state.holders().removeIf(holder -> !isAlive(state, holder) && hasDelayEnded(holder));
-      if (state.holders().size() >= limit) {
+      boolean awaitsOtherLimit = state.limit() != limit && !state.holders().isEmpty();
+      if (awaitsOtherLimit || state.holders().size() >= limit) {
         boolean delayed = !state.holders().stream().allMatch(holder -> isAlive(state, holder));
         return new Attempt(0, response.index(), delayed);
       }
       state.holders().add(id());
-      TxnResult written = write(state);
+      TxnResult written = write(state, limit);
       if (written.succeeded()) {
         long fence = written.entries().get(written.entries().size() - 1).modifyIndex();
         return new Attempt(fence, fence, false);
@@ -93,7 +94,7 @@ final class SemaphoreSession extends LockSession {
   void release() {
     if (contending) {
       State state = parse(read());
-      while (state.holders().remove(id()) && !write(state).succeeded()) {
+      while (state.holders().remove(id()) && !write(state, state.limit()).succeeded()) {
         state = parse(read());
       }
       kv.delete(key());
@@ -139,10 +140,10 @@ final class SemaphoreSession extends LockSession {
   }
 
   /// Deletes a list without holders, so that the next contender can choose another limit.
-  private TxnResult write(State state) {
+  private TxnResult write(State state, long permits) {
     Map<String, Boolean> holders = new HashMap<>();
     state.holders().forEach(holder -> holders.put(holder, true));
-    byte[] content = Json.write(Map.of("Limit", state.limit(), "Holders", holders));
+    byte[] content = Json.write(Map.of("Limit", permits, "Holders", holders));
     TxnResult result =
         kv.transaction(
             List.of(

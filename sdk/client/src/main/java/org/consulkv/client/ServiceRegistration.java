@@ -2,6 +2,7 @@ package org.consulkv.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ import java.util.concurrent.TimeUnit;
 final class ServiceRegistration implements Registration {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
+  /// The longest time for which an agent may fail before the instance moves to the next one.
+  private static final Duration MAX_GRACE = Duration.ofSeconds(5);
+
   /// An agent that the instance has left probably hangs, and must not delay the heartbeats.
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -44,6 +48,7 @@ final class ServiceRegistration implements Registration {
 
   private String definedAt = "";
   private long heartbeatNanos;
+  private long failingSinceNanos;
   private boolean skipsHeartbeat;
   private volatile boolean registered;
   private volatile boolean wasHealthy;
@@ -58,7 +63,9 @@ final class ServiceRegistration implements Registration {
     this.instance = instance;
     this.options = options;
     id = Transport.encode(Transport.requireText("the id", instance.id()));
-    task = background.newTask("heartbeat", MAX_BACKOFF, this::step, this::deregister);
+    task =
+        background.newTask(
+            "heartbeat", MAX_BACKOFF, this::step, () -> deregister(agents.timeout()));
     presence = new Presence(task::wake);
     boolean healthy = options.health().getAsBoolean();
     try {
@@ -66,7 +73,7 @@ final class ServiceRegistration implements Registration {
       skipsHeartbeat = true;
     } catch (ConsulException e) {
       if (!e.isTransient()) {
-        background.cleanUp(this::deregister);
+        deregister(agents.timeout());
         throw e;
       }
       background.report(e.explained("registering " + instance.id() + " in the background"));
@@ -94,6 +101,9 @@ final class ServiceRegistration implements Registration {
     } catch (ExecutionException e) {
       throw new IllegalStateException("the timer of a drain failed", e);
     }
+    // Again if it has failed, because an agent that restarts restores the instance.
+    deregister(LEAVE_TIMEOUT);
+    holders.clear();
     background.registrations().remove(this);
   }
 
@@ -137,22 +147,33 @@ final class ServiceRegistration implements Registration {
     String status = healthy ? "passing" : "critical";
     String target = "/v1/agent/check/update/service:" + id;
     byte[] body = Json.write(Map.of("Status", status));
+    // Moving ends the sessions that name the check, so a short fault is no reason for it.
+    failingSinceNanos = registered ? heartbeatNanos : failingSinceNanos;
+    Duration grace =
+        Collections.min(List.of(options.ttl().dividedBy(6), MAX_GRACE))
+            .minusNanos(heartbeatNanos - failingSinceNanos);
+    boolean stays = agents.hasSeveralAgents() && !definedAt.isEmpty() && !grace.isNegative();
     try {
-      agents.onOneAgent(agent -> {
-        if (!agent.address().equals(definedAt) || !update(agent, target, body)) {
-          define(agent, status);
-        }
-      });
+      (stays ? agents.at(definedAt, grace.plus(LEAVE_TIMEOUT)) : agents)
+          .onOneAgent(agent -> {
+            if (!agent.address().equals(definedAt) || !update(agent, target, body)) {
+              define(agent, status);
+            }
+          });
     } catch (ConsulException e) {
       registered = false;
       presence.forgetLackOfSupport();
       throw e;
     }
     registered = true;
+
     presence.maintain(agents.at(definedAt, agents.timeout()), target, body);
     holders.stream()
         .filter(address -> !address.equals(definedAt))
-        .forEach(former -> leave(former, LEAVE_TIMEOUT));
+        .forEach(former -> {
+          leave(former, LEAVE_TIMEOUT);
+          holders.remove(former); // it may be gone for good
+        });
   }
 
   /// Returns false if the agent does not know the instance.
@@ -183,9 +204,9 @@ final class ServiceRegistration implements Registration {
     presence.forgetLackOfSupport();
   }
 
-  private void deregister() {
+  private void deregister(Duration limit) {
     registered = false;
-    holders.forEach(address -> leave(address, agents.timeout()));
+    holders.forEach(address -> leave(address, limit));
   }
 
   /// Closes the presence last: if the deregistration fails, that still takes the instance out of
@@ -197,9 +218,9 @@ final class ServiceRegistration implements Registration {
       if (response.status() != 404) {
         response.requireOk();
       }
+      holders.remove(address);
     });
     presence.close(address);
-    holders.remove(address);
   }
 
   private Map<String, Object> definition(String status) {

@@ -148,7 +148,12 @@ class FailoverTest {
 
   @Test
   void aServiceMovesAndIsDeregisteredWhereItIs() throws InterruptedException {
-    first.answer(200, "").answer(200, "").answer(503, "stopping").answer(200, "");
+    first
+        .answer(200, "")
+        .answer(200, "")
+        .answer(503, "stopping")
+        .answer(503, "stopping")
+        .answer(200, "");
     second.answer(200, "").answer(200, "");
     second.responses.add(exchange -> {}); // hangs
     second.answer(200, "");
@@ -163,6 +168,27 @@ class FailoverTest {
     assertThat(first.requests).last().asString().contains("/service/deregister/");
     web.close();
     assertThat(second.requests.take()).contains("/service/deregister/");
+  }
+
+  @Test
+  void aServiceStaysThroughAShortFaultAndRepeatsItsDeregistration() throws InterruptedException {
+    first.answer(200, "").answer(200, "").answer(503, "busy").answer(200, "");
+    first.responses.add(exchange -> {}); // the presence request
+    first.answer(503, "restarting").answer(200, "");
+    Registration web =
+        client
+            .services()
+            .register(
+                ServiceInstance.of("web", "10.0.0.7", 80), NO_DRAIN.withTtl(Duration.ofHours(1)));
+    web.update();
+    for (int i = 0; i < 4; i++) {
+      first.requests.take();
+    }
+    assertThat(first.requests.take()).contains("?presence");
+    web.close();
+
+    assertThat(first.requests).hasSize(2).allMatch(it -> it.contains("/service/deregister/"));
+    assertThat(second.requests).isEmpty();
   }
 
   private static void assertFails(Kind kind, Runnable call) {

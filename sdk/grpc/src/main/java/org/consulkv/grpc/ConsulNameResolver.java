@@ -19,7 +19,8 @@ import org.consulkv.client.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// Passes a watch of one service on to a channel. Once the watch has started, it reconnects by
-/// itself and the channel keeps the last addresses, so gRPC's requests to refresh need no action.
+/// itself and the channel keeps the last addresses, so gRPC's requests to refresh only look up host
+/// names again.
 ///
 /// Threading: gRPC calls it in the channel's synchronization context, which must not block.
 /// Starting and closing the watch block, and run on the channel's offload executor. Each of these
@@ -37,6 +38,7 @@ final class ConsulNameResolver extends NameResolver {
   private final Executor offload;
   private volatile @Nullable Watch watch;
   private volatile boolean closed;
+  private Runnable lastReport = () -> {}; // guarded by this object's lock
   private boolean hadAddresses; // confined to the context
 
   ConsulNameResolver(Supplier<Services> services, String service, String[] tags, Args args) {
@@ -56,6 +58,15 @@ final class ConsulNameResolver extends NameResolver {
   @Override
   public void start(Listener2 listener) {
     offload.execute(() -> startWatch(listener));
+  }
+
+  @Override
+  public void refresh() {
+    offload.execute(() -> {
+      synchronized (this) {
+        lastReport.run();
+      }
+    });
   }
 
   @Override
@@ -87,7 +98,8 @@ final class ConsulNameResolver extends NameResolver {
     }
   }
 
-  private void report(Listener2 listener, List<ServiceInstance> healthy) {
+  private synchronized void report(Listener2 listener, List<ServiceInstance> healthy) {
+    lastReport = healthy.isEmpty() ? () -> {} : () -> report(listener, healthy);
     // Outside the context, because a host name is looked up in DNS.
     List<EquivalentAddressGroup> addresses =
         healthy.stream()

@@ -145,6 +145,9 @@ class PresenceFaultsTest {
       node.awaitRegistered();
       assertThat(run(node, "-name=wrapped", "--", "sh", "-c", "exit 42").waitFor()).isEqualTo(42);
       assertThat(run(node, "-name=wrapped", "--", "no-such-program").waitFor()).isEqualTo(127);
+      assertThat(run(node, "-name=wrapped", "sh", "-c", "kill -USR1 $$; exit 0").waitFor())
+          .as("after a signal that the launcher ignores")
+          .isEqualTo(138);
       Path started = folder.resolve("started");
       assertThat(run(node, "-name=wrapped", "-meta=consul-x=y", "touch", "" + started).waitFor())
           .isEqualTo(1);
@@ -163,6 +166,8 @@ class PresenceFaultsTest {
       awaitStatus(node, List.of(WRAPPED), "critical");
       try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
         awaitStatus(node, List.of(WRAPPED), "passing");
+        assertThat(run(node, "-name=wrapped", "-port=" + port, "true").waitFor()).isEqualTo(1);
+        assertThat(output()).contains("is in use already");
       }
 
       node.client().put("/v1/agent/service/deregister/wrapped-" + port, "").reply();

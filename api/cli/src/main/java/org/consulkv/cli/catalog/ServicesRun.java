@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
@@ -50,9 +51,11 @@ public final class ServicesRun extends ClientCommand {
   private static final Duration REQUESTS = Duration.ofSeconds(30);
 
   private final ServiceFlags serviceFlags = new ServiceFlags(flags, "NAME-PORT");
+  private final Flag http =
+      flags.string("http", "URL", "Adds a health check that requests this URL");
   private final Map<String, Flag> probes =
       Map.of(
-          "HTTP", flags.string("http", "URL", "Adds a health check that requests this URL"),
+          "HTTP", http,
           "TCP", flags.string("tcp", "HOST:PORT", "Adds a health check that connects there"),
           "GRPC", flags.string("grpc", "HOST:PORT", "Adds a health check with gRPC's health call"));
   private final Flag interval = duration("interval", "2s", "Time between probes of a health check");
@@ -117,6 +120,17 @@ public final class ServicesRun extends ClientCommand {
     var registration = new ServiceRegistration(client, definition());
     Duration stopTime = notNegative(drain).plus(notNegative(killAfter)).plus(REQUESTS);
     boolean awaitsPort = awaitPort.isOn() && serviceFlags.port() > 0;
+    if (awaitsPort && hosts().anyMatch(this::acceptsConnections)) {
+      // Its program would fail, and take the registration of the running one with it.
+      return terminal.fail(
+          "Port "
+              + serviceFlags.port()
+              + " is in use already. Stop that program or choose another -port. If both share it,"
+              + " give -await-port=false and an -id of its own");
+    }
+    if (serviceFlags.port() == 0) {
+      terminal.error("Note: without -port, the instance is healthy at once and has no port");
+    }
     try (var interrupt = InterruptHandler.watch(stopTime);
         var presence =
             new Presence(
@@ -161,13 +175,20 @@ public final class ServicesRun extends ClientCommand {
       throw new CommandError("-port must be from 1 to 65535");
     } else if (weight.number() < 1 || weight.number() > 0xffff) {
       throw new CommandError("-weight must be from 1 to 65535");
+    } else if (http.isSet() && !http.text().matches("(?i)https?://.+")) {
+      throw new CommandError("-http must be a whole URL, such as http://localhost:8080/health");
     }
     JsonObject service = serviceFlags.definition();
     if (service.find("ID") == null) {
       String port = serviceFlags.port() == 0 ? "" : "-" + serviceFlags.port();
       service.put("ID", JsonObject.textOf(service.find("Name")) + port);
     }
-    String checkId = ServiceRegistration.checkId(JsonObject.textOf(service.find("ID")));
+    String id = JsonObject.textOf(service.find("ID"));
+    if (id.matches("(.*/)?\\.{0,2}(/.*)?")) {
+      throw new CommandError(
+          "The ID " + Quoting.go(id) + " cannot be part of a URL: give another -id");
+    }
+    String checkId = ServiceRegistration.checkId(id);
     List<JsonObject> checks = new ArrayList<>();
     checks.add(
         new JsonObject()
@@ -267,9 +288,8 @@ public final class ServicesRun extends ClientCommand {
   /// @return the exit status of the program
   private int stop(ChildProcess child, BooleanSupplier leave) throws InterruptedException {
     boolean left = leave.getAsBoolean();
-    if (!child.awaitEnd(drain.duration()) || child.wasSignalled()) {
-      child.terminate(killAfter.duration());
-    }
+    boolean _ = child.awaitEnd(drain.duration());
+    child.terminate(killAfter.duration());
     if (!left) {
       boolean _ = leave.getAsBoolean(); // an agent that has restarted may have restored it
     }

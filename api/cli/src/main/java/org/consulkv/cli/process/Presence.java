@@ -1,16 +1,12 @@
 package org.consulkv.cli.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
@@ -21,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps a TTL check alive with heartbeats and a presence request, so that it becomes critical as
 /// soon as this process dies.
 ///
-/// The agent sends a line at each interval, and each line is answered with a heartbeat. After a
-/// failure, the old request stays open until a new one is established: the agent may only be
+/// Heartbeats have a thread of their own, so a presence request that hangs cannot stop them. After
+/// a failure, the old request stays open until a new one is established: the agent may only be
 /// paused, and would take its end for the death of this process. HashiCorp Consul ends the request
 /// at once, which leaves the heartbeats.
 ///
@@ -31,13 +27,19 @@ public final class Presence implements AutoCloseable {
   private static final Duration FIRST_RETRY = Duration.ofMillis(50);
   private static final Duration LAST_RETRY = Duration.ofSeconds(1);
 
+  /// Three of the agent's intervals between lines.
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+
   private final Runnable heartbeat;
   private final Supplier<Request> request;
   private final Duration interval;
   private final Terminal terminal;
   private final AtomicReference<@Nullable Response> open = new AtomicReference<>();
   private volatile boolean stopped;
-  private Duration retry = Duration.ZERO;
+  private boolean failing; // guarded by this object's lock
+
+  /// The pause after the last attempt to open the request; zero if it has succeeded.
+  private volatile Duration retry = Duration.ZERO;
 
   /// @param heartbeat sends one heartbeat with a timeout, or throws a [ClientError]
   /// @param request creates the request of a heartbeat, without a timeout
@@ -51,53 +53,73 @@ public final class Presence implements AutoCloseable {
 
   /// Runs until it is closed or the thread is interrupted. Reports the first of a row of failures.
   public void run() {
+    Thread.ofPlatform().name("heartbeats").daemon().start(() -> repeat(interval, this::beat));
+    repeat(Duration.ZERO, this::attempt);
+  }
+
+  /// @param step returns the pause before the next one
+  private void repeat(Duration firstPause, Supplier<Duration> step) {
     try {
+      RetryDelay.REAL.pause(firstPause);
       while (!stopped) {
-        RetryDelay.REAL.pause(attempt());
+        RetryDelay.REAL.pause(step.get());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
+  private Duration beat() {
+    try {
+      heartbeat.run();
+      if (retry.isZero()) {
+        succeeded();
+      }
+      return interval;
+    } catch (ClientError e) {
+      failed(e);
+      return LAST_RETRY;
+    }
+  }
+
+  private synchronized void failed(ClientError error) {
+    if (!failing && !stopped) {
+      terminal.error("Heartbeat failed, will retry: " + error.text());
+    }
+    failing = true;
+  }
+
+  private synchronized void succeeded() {
+    if (failing) {
+      terminal.error("Heartbeats reach the agent again");
+    }
+    failing = false;
+  }
+
   /// Returns the pause before the next attempt.
   private Duration attempt() {
     try {
       heartbeat.run();
-      Response response =
-          request.get().param("presence", "").param("wait", GoDuration.format(interval)).sendOk();
+      Response response = request.get().param("presence", "").sendOk();
       replace(response);
-      if (retry.isPositive()) {
-        terminal.error("Heartbeats reach the agent again");
-        retry = Duration.ZERO;
-      }
+      retry = Duration.ZERO;
+      succeeded();
       if (!response.header("Content-Type").contains("ndjson")) {
         return interval;
       }
       follow(response);
       return FIRST_RETRY;
     } catch (ClientError e) {
-      if (retry.isZero() && !stopped) {
-        terminal.error("Heartbeat failed, will retry: " + e.text());
-      }
+      failed(e);
       retry = Collections.min(List.of(retry.multipliedBy(2).plus(FIRST_RETRY), LAST_RETRY));
       return retry;
     }
   }
 
   private void follow(Response response) {
-    var lines = new BufferedReader(new InputStreamReader(response.body(), UTF_8));
     try {
-      response.setReadTimeout(interval.multipliedBy(2).plusSeconds(1));
-      boolean first = true;
-      for (String line = lines.readLine();
-          line != null && line.contains("\"heartbeat\"") && !stopped;
-          line = lines.readLine()) {
-        if (!first) {
-          heartbeat.run();
-        }
-        first = false;
-      }
+      response.setReadTimeout(SILENCE);
+      response.body().transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       throw Response.readError(e);
     }

@@ -195,6 +195,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
   }
 
   @Override
+  public boolean isShortOfConnections() {
+    return delegate.isShortOfConnections();
+  }
+
+  @Override
   public EventLoop loop() {
     return delegate.loop();
   }

@@ -14,6 +14,7 @@ import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,10 @@ final class ClientExchange implements Exchange {
   private static final Logger LOG = LoggerFactory.getLogger(ClientExchange.class);
 
   private static final AttributeKey<CallerId> ADDRESS = AttributeKey.valueOf("consul.address");
+
+  /// The copies of a head that a waiting request keeps: the decoder's buffer, the text, and its
+  /// parts before and after decoding.
+  private static final long HEAD_COPIES = 6;
 
   private final ExchangeChannel connection;
   private final boolean keepAlive;
@@ -47,6 +52,9 @@ final class ClientExchange implements Exchange {
   private boolean received;
   private boolean started;
 
+  /// Ends the counting of a long head while the request waits; null if it is not counted.
+  private @Nullable Runnable releaseHead;
+
   /// @param headBytes length of the request line and headers
   /// @param memory counts the request's memory if its head is long
   ClientExchange(
@@ -60,7 +68,8 @@ final class ClientExchange implements Exchange {
     this.memory = memory;
     this.handler = handler;
     HttpHeaders headers = request.headers();
-    keepAlive = HttpUtil.isKeepAlive(request);
+    // A connection keeps the buffer of its longest line, which nothing would count any more.
+    keepAlive = HttpUtil.isKeepAlive(request) && headBytes <= HttpLimits.SMALL_REQUEST_BYTES;
     gzip = Gzip.accepted(headers.get(HttpHeaderNames.ACCEPT_ENCODING));
     head = request.method().equals(HttpMethod.HEAD);
     http10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -80,6 +89,11 @@ final class ClientExchange implements Exchange {
       known.set(Exchange.super.address());
     }
     return known.get();
+  }
+
+  @Override
+  public boolean isShortOfConnections() {
+    return connection.listener().isCrowded(connection.socket());
   }
 
   @Override
@@ -204,9 +218,26 @@ final class ClientExchange implements Exchange {
     release();
     if (connection.channel().isActive()) {
       waiting = answer;
+      if (answer.isForChange() && headBytes > HttpLimits.SHORT_HEAD_BYTES && releaseHead == null) {
+        countHead();
+      }
     } else {
       // Later, because the caller may still be setting up what the notification has to end.
       loop().execute(() -> notifyOfClose(answer));
+    }
+  }
+
+  private void countHead() {
+    Account account = connection.listener().openRequests();
+    CallerId caller = address();
+    long bytes = HEAD_COPIES * headBytes;
+    if (account.tryReserve(caller, bytes)) {
+      releaseHead = () -> account.release(caller, bytes);
+    } else {
+      LOG.atWarn()
+          .addKeyValue("address", client())
+          .log("closing HTTP connection: waiting requests with long heads use too much memory");
+      ChannelWrites.close(connection.channel());
     }
   }
 
@@ -392,6 +423,10 @@ final class ClientExchange implements Exchange {
 
   void finish() {
     waiting = null;
+    if (releaseHead != null) {
+      releaseHead.run();
+      releaseHead = null;
+    }
     release();
   }
 

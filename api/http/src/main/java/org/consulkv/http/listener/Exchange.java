@@ -28,6 +28,11 @@ public interface Exchange {
     return RpcPeer.SELF;
   }
 
+  /// Whether the client's address is close to its limit of connections.
+  default boolean isShortOfConnections() {
+    return false;
+  }
+
   /// The event loop that handles this request.
   EventLoop loop();
 

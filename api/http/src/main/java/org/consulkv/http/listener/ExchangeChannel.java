@@ -14,6 +14,8 @@ interface ExchangeChannel {
   /// The connection to the client, which may carry other exchanges, too.
   Channel socket();
 
+  HttpListener listener();
+
   /// Whether the pieces of a streamed body need the chunked transfer coding.
   boolean usesChunks();
 

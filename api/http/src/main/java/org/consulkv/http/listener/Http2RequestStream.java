@@ -78,6 +78,11 @@ final class Http2RequestStream extends ChannelDuplexHandler implements ExchangeC
   }
 
   @Override
+  public HttpListener listener() {
+    return connection.listener();
+  }
+
+  @Override
   public boolean usesChunks() {
     return false;
   }

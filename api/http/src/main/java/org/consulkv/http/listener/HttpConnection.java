@@ -84,6 +84,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   @Override
+  public HttpListener listener() {
+    return listener;
+  }
+
+  @Override
   public boolean usesChunks() {
     return true;
   }

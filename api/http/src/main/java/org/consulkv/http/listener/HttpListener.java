@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.config.address.ListenAddress;
 import org.consulkv.config.api.HttpConfig;
 import org.consulkv.limits.connections.ConnectionsByAddress;
+import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.rpc.HandshakeFailures;
 import org.consulkv.rpc.SocketTransport;
@@ -283,6 +284,12 @@ public final class HttpListener implements AutoCloseable {
     ChannelWrites.closeAfter(channel, HttpLimits.LINGER);
   }
 
+  /// As [Exchange#isShortOfConnections].
+  boolean isCrowded(Channel connection) {
+    return connection.remoteAddress() instanceof InetSocketAddress client
+        && clients.isCrowded(client.getAddress());
+  }
+
   /// An event loop for a request that another agent forwarded.
   public EventLoop loop() {
     return loops.next();
@@ -301,6 +308,10 @@ public final class HttpListener implements AutoCloseable {
                       + " the slowest");
           ChannelWrites.close(channel);
         });
+  }
+
+  Account openRequests() {
+    return config.streams();
   }
 
   HttpConfig.Timeouts timeouts() {

@@ -150,6 +150,9 @@ final class RequestDecoder extends StrictRequestDecoder {
       } else if (headerTimer == null) {
         startHeaderTimer(context);
       }
+    } else if (before - in.readableBytes() > 2 * HttpLimits.SMALL_REQUEST_BYTES) {
+      // Pieces of content are shorter, so this was a line, whose buffer Netty would keep.
+      ChannelWrites.close(context.channel());
     }
   }
 

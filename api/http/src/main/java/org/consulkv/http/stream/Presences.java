@@ -76,7 +76,8 @@ public final class Presences {
   /// @param heartbeat runs on the event loop of the request, and is not kept afterwards
   /// @param loss reports the check as critical with [PresenceOutput#LOST], if the request's token
   ///   still permits that; runs on the same event loop
-  /// @throws ApiException if another agent has forwarded the request, or its `wait` is malformed
+  /// @throws ApiException if another agent has forwarded the request, its `wait` is malformed, or
+  ///   its client is short of connections
   public void open(
       ApiRequest request,
       Object check,
@@ -84,6 +85,13 @@ public final class Presences {
       Supplier<CompletableFuture<?>> loss) {
     if (request.origin().isPresent()) {
       throw ApiRequest.badRequest("?presence cannot be forwarded to another agent");
+    }
+    if (request.exchange().isShortOfConnections()) {
+      // Otherwise these requests could take the connections that their own heartbeats need.
+      throw new ApiException(
+          ErrorKind.TOO_MANY_REQUESTS,
+          "?presence is refused, because this address uses most of its connections: send ordinary"
+              + " heartbeats, or raise limits.http_max_conns_per_client");
     }
     Duration wait = EventStream.heartbeatInterval(request, DEFAULT_WAIT);
     Presence presence;

@@ -98,7 +98,8 @@ class LongHeadsTest {
   @Test
   void keepsTheOrderOfLongAndShortRequestsOnOneConnection() throws IOException {
     RawClient client = connect();
-    List<String> targets = List.of("/" + LONG.repeat(50), "/a", "/" + LONG, "/b");
+    List<String> targets =
+        List.of("/" + LONG.repeat(5), "/a", "/" + LONG, "/b", "/" + LONG.repeat(50));
     for (String target : targets) {
       client.get(target);
     }
@@ -106,6 +107,7 @@ class LongHeadsTest {
     for (String target : targets) {
       assertThat(client.answer().body().length()).isEqualTo(("GET " + target + " ").length());
     }
+    assertThat(client.ended()).as("closed after a very long head").isTrue();
   }
 
   @Test

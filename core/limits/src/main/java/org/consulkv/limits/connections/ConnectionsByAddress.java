@@ -32,6 +32,12 @@ public final class ConnectionsByAddress {
     return admitted[0];
   }
 
+  /// Whether the address uses more than three quarters of its limit.
+  public boolean isCrowded(InetAddress client) {
+    long max = limit.getAsInt();
+    return max > 0 && 4L * open.getOrDefault(client, 0) > 3 * max + 3;
+  }
+
   /// Removes a connection.
   public void leave(InetAddress client) {
     open.computeIfPresent(client, (address, count) -> count == 1 ? null : count - 1);

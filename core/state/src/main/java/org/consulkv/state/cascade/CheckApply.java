@@ -57,10 +57,9 @@ final class CheckApply {
     }
   }
 
-  /// Other types of check have outputs that their targets choose.
+  /// The alias checks of Consul's agents put a prefix before the output that they copy.
   private static boolean hasOnlyLostPresence(Check check) {
-    return PresenceOutput.matches(check.output())
-        && (check.type().equals("ttl") || check.type().equals("alias"));
+    return check.output().endsWith(PresenceOutput.LOST);
   }
 
   /// The history starts again if the check moves to a service of another name, whose readers may

@@ -187,6 +187,17 @@ class LocksTest {
     assertThat(kept.isHeld()).isTrue();
   }
 
+  @Test
+  void theLimitOfASemaphoreCanChangeAfterItsHoldersHaveDied(ConsulClient client) throws Exception {
+    Locks locks = client.locks().withLockDelay(Duration.ZERO);
+    FencedLock lost = locks.semaphore("pool", 2).acquire();
+    client.request("PUT", "/v1/session/destroy/" + lost.key().substring("pool/".length()), "");
+
+    try (FencedLock _ = locks.semaphore("pool", 3).acquire()) {
+      assertThat(client.kv().getText("pool/.lock").orElseThrow()).contains("\"Limit\":3");
+    }
+  }
+
   private record Candidate(String name, BlockingQueue<String> events)
       implements Locks.LeaderListener {
     @Override

@@ -93,6 +93,7 @@ enum FailedCalls implements Scenario {
       }
       rows.put(": rolling restart", count(applications, start, "the first SIGTERM"));
 
+      awaitDiscovered(applications, backends.getFirst(), System.nanoTime());
       ProcessHandle victim = program(backends.getFirst());
       start = System.nanoTime();
       victim.destroyForcibly();

@@ -2,7 +2,11 @@ package org.consulkv.faults.bounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends heads of 1 MB that consist of tiny pieces to all four event loops of a small server.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -39,6 +44,38 @@ class LargeHeadsTest {
             "status codes", new Request("PUT", "/v1/kv/a?http=http://a&expect-status=" + list, "")),
         Named.of("formats of a stream", new Request("GET", "/v1/kv/a", accept, "")),
         Named.of("formats of metrics", new Request("GET", "/v1/agent/metrics", accept, "")));
+  }
+
+  /// Each connection stays open: idle after its response, or with a request that waits.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PUT /v1/agent/check/pass/c?note=",
+        "PUT /v1/agent/check/pass/c?presence&note=",
+        "PUT /v1/kv-heartbeat/k?presence&x=",
+        "GET /v1/kv/k?x="
+      })
+  void keepsLittleForOpenConnections(String start) throws IOException {
+    NodeSettings settings = NodeSettings.alone(folder).secured(false).withJavaOptions("-Xmx64m");
+    List<Socket> sockets = new ArrayList<>();
+    try (var node = new Node(settings)) {
+      node.start().awaitRegistered();
+      node.client().put("/v1/agent/check/register", "{\"Name\":\"c\",\"TTL\":\"1h\"}").reply();
+      node.client().put("/v1/kv/k?check-ttl=1h", "").reply();
+      for (int i = 0; i < 190; i++) {
+        var socket = new Socket("127.0.0.1", settings.ports().http());
+        sockets.add(socket);
+        String head = " HTTP/1.1\r\nHost: a\r\nAccept: application/x-ndjson\r\n\r\n";
+        String target = start + "x".repeat(i % 2 == 0 ? 600_000 : 60_000);
+        socket.getOutputStream().write((target + head).getBytes(StandardCharsets.UTF_8));
+        var _ = socket.getInputStream().read();
+      }
+      assertThat(node.client().get("/v1/kv/k").reply().status()).as(node::tail).isEqualTo(200);
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
   }
 
   @ParameterizedTest
