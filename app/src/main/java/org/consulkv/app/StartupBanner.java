@@ -46,9 +46,9 @@ final class StartupBanner {
         config.role().server(),
         config.role().bootstrap(),
         "[" + String.join(" ", addresses.client()) + "]",
-        ports.http(),
-        ports.https(),
-        ports.dns(),
+        listeners(addresses.http(), ports.http(), addresses),
+        listeners(addresses.https(), ports.https(), addresses),
+        listeners(addresses.dns(), ports.dns(), addresses),
         webInterface(config).map(url -> "\n     Web interface: " + url).orElse(""),
         addresses.advertise(),
         ports.serfLan(),
@@ -57,6 +57,17 @@ final class StartupBanner {
         config.rpcTls().verifyOutgoing(),
         config.rpcTls().certificates().verifyIncoming(),
         config.rpcTls().autoEncrypt().tls() || config.rpcTls().autoEncrypt().allowTls());
+  }
+
+  /// The port alone if the protocol is served on exactly the addresses of `client_addr`.
+  private static String listeners(List<ListenAddress> bound, int port, AddressConfig addresses) {
+    boolean isUsual =
+        bound.isEmpty()
+            || bound.equals(
+                addresses.client().stream().map(it -> new ListenAddress.Tcp(it, port)).toList());
+    return isUsual
+        ? Integer.toString(port)
+        : String.join(" ", bound.stream().map(ListenAddress::toString).toList());
   }
 
   /// The address for a browser on this machine; empty if no TCP port serves the web interface.

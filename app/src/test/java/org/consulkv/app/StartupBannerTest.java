@@ -46,6 +46,12 @@ class StartupBannerTest {
         .doesNotContain("Web interface");
   }
 
+  @Test
+  void namesTheAddressesOfAProtocolThatDiffersFromTheClientAddress() {
+    assertThat(banner(true, "client_addr = \"0.0.0.0\" addresses { http = \"127.0.0.1\" }"))
+        .contains("Client Addr: [0.0.0.0] (HTTP: 127.0.0.1:8500, HTTPS: -1, DNS: 8600)");
+  }
+
   private static String banner(boolean dev, String setting) {
     List<String> settings = List.of("data_dir = \"data\"", setting);
     var input = new ConfigInput(dev, List.of(), Optional.empty(), settings, List.of());

@@ -215,17 +215,21 @@ final class TestAgent implements AutoCloseable {
 
   /// Output of a command, preceded by its exit status unless that is 0.
   String consul(String... words) {
+    return consul(false, words);
+  }
+
+  /// @param screen whether standard output is a terminal
+  String consul(boolean screen, String... words) {
     List<String> line = new ArrayList<>(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int status =
-        Main.cli()
-            .run(
-                line,
-                new Terminal(
-                    Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + port),
-                    new ByteArrayInputStream(new byte[0]),
-                    out,
-                    out));
+    var terminal =
+        new Terminal(
+            Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + port),
+            new ByteArrayInputStream(new byte[0]),
+            out,
+            out);
+    terminal.setScreen(screen);
+    int status = Main.cli().run(line, terminal);
     return (status == 0 ? "" : status + " ") + out.toString(UTF_8);
   }
 

@@ -3,6 +3,7 @@ package org.consulkv.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
 import org.junit.jupiter.api.AfterAll;
@@ -45,8 +46,8 @@ class TypicalMistakesTest {
       delimiter = '|',
       textBlock =
           """
-          kv set k v | did you mean "put" | kv put k v
-          kv rm k | did you mean "delete" | kv delete k
+          kv set k v | mean "consul kv put | kv put k v
+          kv rm k | mean "consul kv delete | kv delete k
           kv put k -ttl=30s | consul kv put -ttl=30s k | kv put -ttl=30s k
           kv put k -ttl=30s | consul kv put -- k -ttl=30s | kv put -- k -ttl=30s
           kv put k v -ttl=30s | consul kv put -ttl=30s k v | kv put -ttl=30s k v
@@ -79,7 +80,7 @@ class TypicalMistakesTest {
           kv sync absent/ config | DIRECTORY PREFIX
           health backends/ | consul kv health
           members -status=up | alive
-          catalog nodes web | consul catalog nodes -help
+          catalog nodes web | -service=NAME
           kv put -cas app/color red | -modify-index
           kv put -cas -modify-index=1 app/color red | consul kv get -detailed
           kv delete -cas -modify-index=1 app/color | consul kv get -detailed
@@ -87,6 +88,35 @@ class TypicalMistakesTest {
           """)
   void hintsAtTheNextStep(String mistake, String hint) {
     assertThat(run(open, mistake)).containsSubsequence("Hint: ", hint);
+  }
+
+  @Test
+  void listsTheInstancesOfAService() {
+    run(open, "services register -name=payments -address=10.0.0.7 -port=8080 -tag=v2");
+
+    assertThat(run(open, "catalog service payments"))
+        .containsPattern("payments +node1 +10.0.0.7:8080 +passing +v2");
+    assertThat(run(open, "catalog service -tag=v1 payments")).startsWith("No instances");
+  }
+
+  @Test
+  void namesANearKeyOnlyOnATerminalAndWithinTheRightsOfTheToken() {
+    secured.put("/v1/kv/shop/db/host?token=root", "h");
+    secured.put("/v1/kv/shop/db/password?token=root", "p");
+    String rules =
+        "key_prefix \"\" { policy = \"read\" } key \"shop/db/password\" { policy = \"deny\" }";
+    secured.consul("acl", "policy", "create", "-token=root", "-name=near", "-rules=" + rules);
+    String token = "-token=00000000-0000-4000-8000-000000000001";
+    run(
+        secured,
+        "acl token create -token=root -policy-name=near " + token.replace("token", "secret"));
+
+    for (String typo : List.of("shop/db/hots", "shop/bd/host", "shops/db/host")) {
+      assertThat(secured.consul(true, "kv", "get", token, typo)).contains("mean \"shop/db/host\"?");
+      assertThat(secured.consul("kv", "get", token, typo)).doesNotContain("Hint");
+    }
+    assertThat(secured.consul(true, "kv", "get", token, "shop/db/pasword"))
+        .doesNotContain("password");
   }
 
   @Test

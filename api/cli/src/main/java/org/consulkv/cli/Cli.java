@@ -2,8 +2,10 @@ package org.consulkv.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.ProgramVersion;
@@ -99,25 +101,38 @@ public final class Cli {
 
   /// Help goes to standard output if it was requested, and otherwise to standard error.
   private int printHelp(String name, List<String> args, int status, Terminal terminal) {
-    String help = new HelpPages(commands).text(name);
-    if (hasFlag(args, "h", "help")) {
-      terminal.print(help);
-      return ExitCode.OK;
-    }
     int length = commands.nameLength(args);
-    if (length < args.size() && !args.get(length).startsWith("-")) {
-      terminal.error(unknownCommand(name, args.get(length)));
-      terminal.error("");
+    if (hasFlag(args, "h", "help")) {
+      terminal.print(new HelpPages(commands).text(name));
+      return ExitCode.OK;
+    } else if (length == args.size()) {
+      terminal.error(new HelpPages(commands).text(name));
+    } else {
+      reportUnknown(name, args, length, terminal);
     }
-    terminal.error(help);
     return status;
   }
 
-  private String unknownCommand(String group, String word) {
-    String error = "Error: unknown command \"" + word + "\"";
-    return CommandSuggestions.nearest(word, commands.subcommands(group))
-        .map(nearest -> error + "; did you mean \"" + nearest + "\"?")
-        .orElse(error);
+  /// @param length the number of arguments that name the group
+  private void reportUnknown(String group, List<String> args, int length, Terminal terminal) {
+    String program = ("consul " + group).strip();
+    List<String> suggested = List.of();
+    if (args.get(length).startsWith("-")) {
+      terminal.error(
+          "Error: options come after the whole command, as in " + program + " COMMAND [options]");
+    } else {
+      terminal.error("Error: unknown command " + Quoting.go(args.get(length)));
+      suggested = CommandSuggestions.of(args, length, commands.namesAndGroups());
+    }
+    var pages = new HelpPages(commands);
+    for (String name : suggested) {
+      CommandHelp help = pages.description(name);
+      terminal.hint("Did you mean \"" + help.usage() + "\"? " + help.summary() + ".");
+    }
+    if (suggested.isEmpty()) {
+      terminal.hint("The commands are " + String.join(", ", commands.subcommands(group)) + ".");
+    }
+    terminal.error("Run \"" + program + " -help\" to see what each command does.");
   }
 
   private static boolean hasFlag(List<String> args, String letter, String word) {

@@ -17,6 +17,7 @@ import org.consulkv.cli.agent.Validate;
 import org.consulkv.cli.agent.Version;
 import org.consulkv.cli.catalog.CatalogDatacenters;
 import org.consulkv.cli.catalog.CatalogNodes;
+import org.consulkv.cli.catalog.CatalogService;
 import org.consulkv.cli.catalog.CatalogServices;
 import org.consulkv.cli.catalog.Maint;
 import org.consulkv.cli.catalog.ServicesDeregister;
@@ -128,6 +129,7 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
     return switch (name) {
       case "catalog datacenters" -> new CatalogDatacenters();
       case "catalog nodes" -> new CatalogNodes();
+      case "catalog service" -> new CatalogService();
       case "catalog services" -> new CatalogServices();
       case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
           CompletionCommands.find(name);

@@ -41,6 +41,7 @@ final class CommandTable {
           "agent",
           "catalog datacenters",
           "catalog nodes",
+          "catalog service",
           "catalog services",
           "completion bash",
           "completion install",
@@ -131,6 +132,17 @@ final class CommandTable {
   /// and a command that is not in it cannot be run.
   List<String> names() {
     return names;
+  }
+
+  /// The commands, and the groups that contain them.
+  Set<String> namesAndGroups() {
+    Set<String> all = new TreeSet<>(names);
+    for (String name : names) {
+      for (int end = name.indexOf(' '); end > 0; end = name.indexOf(' ', end + 1)) {
+        all.add(name.substring(0, end));
+      }
+    }
+    return all;
   }
 
   /// Returns the summary of a group of an extension, or null.

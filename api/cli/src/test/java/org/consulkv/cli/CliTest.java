@@ -6,6 +6,7 @@ import java.util.List;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CliTest {
@@ -62,28 +63,79 @@ class CliTest {
   void namesAnUnknownCommandAndTheNearestOne() {
     assertThat(shell.run("memebrs")).isEqualTo(127);
     assertThat(shell.err())
-        .startsWith("Error: unknown command \"memebrs\"; did you mean \"members\"?\n\nUsage: ");
+        .startsWith("Error: unknown command \"memebrs\"\nHint: Did you mean \"consul members ");
     assertThat(shell.run("kv", "gte", "color")).isEqualTo(1);
     assertThat(shell.err())
-        .startsWith("Error: unknown command \"gte\"; did you mean \"get\"?\n\nUsage: consul kv ");
+        .startsWith("Error: unknown command \"gte\"\nHint: Did you mean \"consul kv get ");
     assertThat(shell.run("frobnicate", "proxy")).isEqualTo(127);
-    assertThat(shell.err()).startsWith("Error: unknown command \"frobnicate\"\n\nUsage: ");
+    assertThat(shell.err())
+        .startsWith("Error: unknown command \"frobnicate\"\nHint: The commands are acl, ");
   }
 
   @Test
   void printsOnlyTheHelpIfNoCommandIsNamed() {
     assertThat(shell.run("kv")).isEqualTo(1);
     assertThat(shell.err()).startsWith("Usage: consul kv ");
-    assertThat(shell.run("kv", "-recurse")).isEqualTo(1);
-    assertThat(shell.err()).startsWith("Usage: consul kv ");
   }
 
   @Test
-  void printsTheFlagsAfterAnUnknownFlag() {
+  void listsTheFlagsAfterAnUnknownFlag() {
     assertThat(shell.run("kv", "get", "-nosuch", "x")).isEqualTo(1);
     assertThat(shell.err())
         .startsWith("flag provided but not defined: -nosuch\nUsage: consul kv get ")
-        .contains("\n  -base64 ");
+        .contains(" -base64 ", "consul kv get -help");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          get color                   | "consul kv get
+          put a b                     | "consul kv put
+          set a b                     | "consul kv put
+          status                      | "consul doctor
+          services list               | "consul catalog services
+          service register            | "consul services register
+          get nodes                   | "consul catalog nodes
+          raft list-peers             | "consul operator raft list-peers
+          operator raft peers         | "consul operator raft list-peers
+          acl create token            | "consul acl token create
+          acl policies list           | "consul acl policy list
+          snapshot create f           | "consul snapshot save
+          kv frobnicate               | The commands are bind, delete
+          -http-addr=x kv get a       | options come after
+          kv -recurse get             | options come after
+          kv get --prefix app         | Did you mean -recurse?
+          kv get -o json a            | Did you mean -format=FORMAT?
+          kv get -dc dc1 a            | Did you mean -datacenter=NAME?
+          members --http_addr=x       | Did you mean -http-addr=ADDRESS?
+          acl token create -policy p  | Did you mean -policy-name=NAME?
+          services register -port=x   | -port=N: Port on which
+          kv get -recurse true app    | after an equals sign
+          kv export app file          | Usage: consul kv export
+          acl policy read p           | -name=NAME
+          catalog services payments   | consul catalog service SERVICE
+          services deregister web     | -id=web
+          services register web       | -name=web
+          kv import config.yaml       | consul kv sync -expand
+          kv import app.json          | @app.json
+          watch -type=keys            | keyprefix
+          watch -type=service         | -service=
+          members -http-addr=127.0.0.1:8302 | port 8500
+          """)
+  void correctsAMistakeInAFewLines(String line, String correction) {
+    assertThat(shell.run(line.split(" "))).isNotZero();
+    assertThat(shell.err()).contains(correction);
+    assertThat(shell.err().lines()).hasSizeLessThanOrEqualTo(7);
+    assertThat(shell.out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"maint -enable web", "leave node2", "operator raft transfer-leader s2"})
+  void refusesAnArgumentThatWouldSeemToNarrowAChange(String line) {
+    assertThat(shell.run(line.split(" "))).isEqualTo(1);
+    assertThat(shell.err()).startsWith("Too many arguments (expected 0, got 1)\n");
   }
 
   @Test

@@ -68,6 +68,16 @@ class FullDiskTest {
   }
 
   @Test
+  void refusesARegistrationWithTheReason() {
+    disk.fill(0);
+
+    String service = "{\"Name\":\"web\",\"Check\":{\"TTL\":\"1m\"}}";
+    Answer.Reply refusal = node.client().put("/v1/agent/service/register", service).reply();
+    assertThat(refusal.body()).containsIgnoringCase("no space left").contains("Free space");
+    assertThat(node.client().get("/v1/agent/services").reply().body()).doesNotContain("web");
+  }
+
+  @Test
   void stillAnswersReads() {
     disk.fill(0);
 

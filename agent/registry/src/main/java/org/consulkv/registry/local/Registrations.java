@@ -152,8 +152,9 @@ public final class Registrations {
     state.service(service.id()).ifPresent(old -> replaceToken(old, service.token()));
     if (files != null) {
       if (origin == Origin.REMOTE) {
-        files.save(service);
+        // In this order, a full disk or a crash never leaves a service without its checks.
         checks.forEach(files::save);
+        files.save(service);
       } else {
         files.removeService(service.id());
       }

@@ -44,7 +44,7 @@ public abstract class AclWriteCommand extends AclCommand {
     boolean _ = isJson();
     String missing = missingFlag();
     if (!missing.isEmpty()) {
-      return terminal.fail(showsHelpOnError() ? missing + "\n" + help() : missing);
+      return terminal.fail(showsHelpOnError() ? missing + "\n" + shortHelp() : missing);
     }
     JsonObject entry = entry(client, terminal);
     String path = creates ? kind.path() : kind.path(id(entry));

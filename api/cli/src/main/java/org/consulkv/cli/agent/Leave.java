@@ -27,6 +27,12 @@ public final class Leave extends ClientCommand {
   }
 
   @Override
+  protected String describeSurplus() {
+    return "It stops the agent that it calls. To remove another, failed one: consul force-leave"
+        + " NODE";
+  }
+
+  @Override
   protected String failure() {
     return "Error leaving";
   }

@@ -41,7 +41,6 @@ public final class TroubleshootPorts extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    refuseArguments(arguments);
     List<String> list = List.of(ports.text().split(" *, *", -1));
     for (String port : list) {
       if (!port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65535) {

@@ -37,7 +37,6 @@ public final class CatalogDatacenters extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     Object names = client.get("/v1/catalog/datacenters").sendOk().json();
     if (format.printed(JsonObject.listOf(names), terminal)) {
       return ExitCode.OK;

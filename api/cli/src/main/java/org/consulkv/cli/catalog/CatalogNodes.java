@@ -57,7 +57,6 @@ public final class CatalogNodes extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     boolean byService = !service.text().isEmpty();
     Request request =
         client.get(

@@ -45,13 +45,18 @@ public final class CatalogServices extends ClientCommand {
   }
 
   @Override
+  protected String describeSurplus() {
+    return "\"consul catalog service SERVICE\" lists the instances of one service.";
+  }
+
+  @Override
   protected String failure() {
     return "Error listing services";
   }
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
+
     Map<String, Set<String>> found = node.text().isEmpty() ? inCatalog(client) : onNode(client);
     if (format.isJson()) {
       var services = new JsonObject();

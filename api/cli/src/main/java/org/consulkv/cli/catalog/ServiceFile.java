@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.ShellWords;
+import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
@@ -32,6 +34,13 @@ final class ServiceFile {
       throw unexpected(path);
     }
     return services;
+  }
+
+  /// Prepares a hint for the error about a missing file, whose path may be meant as a name.
+  static void explainName(String path, String option, Terminal terminal) {
+    if (!path.matches(".*[.](hcl|json)|.*/.*")) {
+      terminal.hintAfter("Open failed on " + path, () -> List.of(option + ShellWords.quote(path)));
+    }
   }
 
   private static List<String> files(String path) {

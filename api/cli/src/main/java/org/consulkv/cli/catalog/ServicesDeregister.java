@@ -58,6 +58,7 @@ public final class ServicesDeregister extends ClientCommand {
       ids.add(id.text());
     }
     for (String file : arguments) {
+      ServiceFile.explainName(file, "To remove an instance by its ID, give -id=", terminal);
       for (JsonObject service : ServiceFile.read(file, hcl)) {
         String own = JsonObject.textOf(service.find("ID"));
         ids.add(own.isEmpty() ? JsonObject.textOf(service.find("Name")) : own);

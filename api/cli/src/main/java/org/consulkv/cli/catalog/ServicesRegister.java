@@ -58,6 +58,7 @@ public final class ServicesRegister extends ClientCommand {
       services.add(serviceFlags.definition());
     }
     for (String file : arguments) {
+      ServiceFile.explainName(file, "To register a service without a file, give -name=", terminal);
       services.addAll(ServiceFile.read(file, hcl));
     }
     for (JsonObject service : services) {

@@ -2,6 +2,7 @@ package org.consulkv.cli.command;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
@@ -17,6 +18,19 @@ import org.consulkv.cli.json.JsonObject;
 public final class Advice {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
   private static final String DOCTOR = "Run \"consul doctor\" to find the cause.";
+
+  private static final Map<String, String> OTHER_PORTS =
+      Map.of(
+          "8300",
+          "Raft and the calls between agents",
+          "8301",
+          "gossip",
+          "8302",
+          "gossip between datacenters",
+          "8502",
+          "gRPC",
+          "8600",
+          "DNS");
 
   /// The options and variables that configure a client, as the hints name them.
   ///
@@ -65,11 +79,20 @@ public final class Advice {
   }
 
   private List<String> on(RequestFailure failure) {
+    String port = failure.address().substring(failure.address().lastIndexOf(':') + 1);
     if (failure.address().matches("[1-9][0-9]{1,4}:(80|443)")) {
       return List.of(
           "A number alone is read as a host. Use HOST:PORT, such as 127.0.0.1:8500, in "
               + options.address()
               + ".");
+    } else if (failure.status() == RequestFailure.NO_RESPONSE && OTHER_PORTS.containsKey(port)) {
+      return List.of(
+          "By default, port "
+              + port
+              + " is for "
+              + OTHER_PORTS.get(port)
+              + ", and not for commands.",
+          "The HTTP API has port 8500 by default. Set that in " + options.address() + ".");
     } else if (failure.status() == RequestFailure.NO_RESPONSE) {
       return onNoResponse(failure);
     } else if (failure.status() == 403) {
@@ -128,7 +151,8 @@ public final class Advice {
     return List.of(
         "No valid response came from "
             + failure.address()
-            + ". Check that it is the HTTP API of a running agent.",
+            + ". Check that it is the HTTP API of a running agent (port 8500 by default), and not"
+            + " its port for Raft or gossip.",
         failure.tls()
             ? "Check "
                 + tlsOption("ca-file")

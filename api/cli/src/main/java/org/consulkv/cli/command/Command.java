@@ -3,7 +3,9 @@ package org.consulkv.cli.command;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
 import org.consulkv.cli.flag.OptionOrder;
@@ -13,7 +15,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: confined to one thread.
 public abstract class Command {
-  private static final String NO_ARGUMENTS = "Too many arguments (expected 0";
+  private static final String TOO_MANY = "Too many arguments";
+
+  /// The commands that scripts for Consul may call with arguments, and where that does no harm.
+  private static final String IGNORING_ARGUMENTS =
+      "consul (members|info|version|reload|monitor|acl .* list|config list|operator (raft"
+          + " list-peers|autopilot (state|get-config)))";
+
+  private static final int MAX_LISTED_FLAGS = 20;
 
   protected final FlagSet flags = new FlagSet();
   private final Set<String> reportedFlags = new HashSet<>();
@@ -59,21 +68,76 @@ public abstract class Command {
       rest = flags.parse(arguments);
     } catch (FlagError e) {
       terminal.error(e.text());
-      terminal.error(help());
-      flags.suggestion().ifPresent(name -> terminal.hint("Did you mean -" + name + "?"));
+      terminal.error(shortHelp());
+      suggestFlags(e, terminal);
       return onInvalidFlags(e, terminal);
     }
     correctedOrder = OptionOrder.corrected(flags, arguments, ownArguments());
-    if (!rest.isEmpty() && !hasMisplacedOptions()) {
-      terminal.hintAfter(
-          NO_ARGUMENTS,
-          () -> List.of("This command takes only options. \"" + name() + " -help\" lists them."));
-    }
-    int status = runAndReport(rest, terminal);
+    int status =
+        rest.isEmpty() || acceptsArguments(rest, terminal)
+            ? runAndReport(rest, terminal)
+            : ExitCode.FAILED;
     if (hasMisplacedOptions()) {
       terminal.hint("Options come before arguments: " + correctedLine());
     }
     return status;
+  }
+
+  /// Prevents that arguments are ignored in silence: `maint -enable web` must not put the whole
+  /// node into maintenance. The usage line says whether a command has any.
+  private boolean acceptsArguments(List<String> arguments, Terminal terminal) {
+    if (!describe().usage().endsWith("[options]") || name().equals("consul agent")) {
+      terminal.hintAfter(TOO_MANY, () -> surplusHints(arguments));
+      return true;
+    }
+    if (name().matches(IGNORING_ARGUMENTS) && !hasMisplacedOptions()) {
+      terminal.error("Warning: this command takes no arguments, and ignores them");
+      return true;
+    }
+    terminal.error(TOO_MANY + " (expected 0, got " + arguments.size() + ")");
+    surplusHints(arguments).forEach(terminal::hint);
+    if (!hasMisplacedOptions()) {
+      terminal.hint(describeSurplus());
+    }
+    return false;
+  }
+
+  private List<String> surplusHints(List<String> arguments) {
+    if (hasMisplacedOptions()) {
+      return List.of();
+    }
+    return List.of(
+        arguments.getFirst().matches("true|false")
+            ? "Give a switch alone, or its value after an equals sign, as in -stale=false."
+            : "Usage: " + describe().usage());
+  }
+
+  /// Says what to give a command without arguments instead.
+  protected String describeSurplus() {
+    return ownOptions().orElse(describe().summary() + ". It has no arguments.");
+  }
+
+  private Optional<String> ownOptions() {
+    List<Flag> own = flags.sections().getOrDefault(FlagSet.OWN, List.of());
+    return own.isEmpty() || own.size() > MAX_LISTED_FLAGS
+        ? Optional.empty()
+        : Optional.of(
+            "Its own options: " + String.join(" ", own.stream().map(Flag::label).toList()));
+  }
+
+  private void suggestFlags(FlagError error, Terminal terminal) {
+    List<Flag> suggested = flags.suggestions();
+    for (Flag flag : suggested) {
+      terminal.hint(
+          (error.text().startsWith("flag provided")
+                  ? "Did you mean " + flag.label() + "? "
+                  : flag.label() + ": ")
+              + flag.description()
+              + ".");
+    }
+    if (suggested.isEmpty()) {
+      ownOptions().ifPresent(terminal::hint);
+    }
   }
 
   private int runAndReport(List<String> rest, Terminal terminal) {
@@ -135,21 +199,26 @@ public abstract class Command {
     return HelpText.of(describe(), Map.of(), flags);
   }
 
-  public final FlagSet flags() {
-    return flags;
+  /// The few lines of help that follow an error.
+  public final String shortHelp() {
+    CommandHelp help = describe();
+    return "Usage: "
+        + help.usage()
+        + "\nExample: "
+        + help.examples().getFirst()
+        + "\nRun \""
+        + name()
+        + " -help\" for all options.";
   }
 
-  /// @throws CommandError if there are arguments after the flags
-  protected static void refuseArguments(List<String> arguments) {
-    if (!arguments.isEmpty()) {
-      throw new CommandError(NO_ARGUMENTS + ", got " + arguments.size() + ")");
-    }
+  public final FlagSet flags() {
+    return flags;
   }
 
   /// @throws CommandError if there is more than one argument after the flags
   protected static void refuseSecondArgument(List<String> arguments) {
     if (arguments.size() > 1) {
-      throw new CommandError("Too many arguments (expected 1, got " + arguments.size() + ")");
+      throw new CommandError(TOO_MANY + " (expected 1, got " + arguments.size() + ")");
     }
   }
 
@@ -162,10 +231,10 @@ public abstract class Command {
     return arguments.getFirst();
   }
 
-  /// Prints an error and the help on standard error.
+  /// Prints an error and the short help on standard error.
   protected final int failWithHelp(String error, Terminal terminal) {
     terminal.error(error);
     terminal.error("");
-    return terminal.fail(help());
+    return terminal.fail(shortHelp());
   }
 }

@@ -47,7 +47,6 @@ final class CompletionInstall extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    refuseArguments(arguments);
     String home = terminal.environment("HOME");
     if (home.isEmpty()) {
       return terminal.fail("Error: HOME is not set");

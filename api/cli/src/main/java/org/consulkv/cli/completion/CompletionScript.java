@@ -29,7 +29,6 @@ final class CompletionScript extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    refuseArguments(arguments);
     terminal.print(shell.script());
     return ExitCode.OK;
   }

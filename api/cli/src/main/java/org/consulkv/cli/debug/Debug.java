@@ -90,7 +90,6 @@ public final class Debug extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     List<String> targets = targets();
     requireAtLeast(duration, SHORTEST_DURATION);
     requireAtLeast(interval, SHORTEST_INTERVAL);

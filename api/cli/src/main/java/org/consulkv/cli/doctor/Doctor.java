@@ -57,7 +57,6 @@ public final class Doctor extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     var report = new Report(ignored());
     new Examination(client.withTimeout(TIMEOUT), report)
         .run()

@@ -75,7 +75,9 @@ public final class Keyring extends ClientCommand {
     }
     operations += (list.isOn() ? 1 : 0) + (listPrimary.isOn() ? 1 : 0);
     if (operations == 0) {
-      return terminal.fail(help());
+      terminal.error(shortHelp());
+      terminal.hint("Give one of -list, -list-primary, -install, -use and -remove.");
+      return ExitCode.FAILED;
     }
     if (operations > 1) {
       return terminal.fail("Only a single action is allowed");

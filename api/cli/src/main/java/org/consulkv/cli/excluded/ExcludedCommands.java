@@ -58,6 +58,8 @@ public final class ExcludedCommands {
         .flag("wait=DURATION", "Time to wait for further results")
         .flag("wait-repl=DURATION", "Time for the job to reach all servers")
         .requires((command, arguments) ->
-            arguments.isEmpty() ? "Must specify a command to execute\n\n" + command.help() : "");
+            arguments.isEmpty()
+                ? "Must specify a command to execute\n\n" + command.shortHelp()
+                : "");
   }
 }

@@ -6,8 +6,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.consulkv.base.text.Choices;
 import org.jspecify.annotations.Nullable;
 
 /// The flags of one command: first they are declared, then [#parse] sets their values. The compiler
@@ -34,7 +32,7 @@ public final class FlagSet {
   private final List<Flag> flags = new ArrayList<>(24);
   private final List<Given> given = new ArrayList<>();
   private String section = OWN;
-  private String unknown = "";
+  private String lastName = "";
 
   /// Sets the heading under which the help lists the flags that are declared next.
   public void section(String heading) {
@@ -103,9 +101,9 @@ public final class FlagSet {
     if (equals >= 0) {
       name = name.substring(0, equals);
     }
+    lastName = name;
     Flag flag = find(name);
     if (flag == null) {
-      unknown = name;
       throw new FlagError("flag provided but not defined: -" + name);
     }
     if (value != null) {
@@ -137,13 +135,10 @@ public final class FlagSet {
     return null;
   }
 
-  /// Returns the name that was probably meant, if [#parse] failed because of an unknown flag.
-  public Optional<String> suggestion() {
-    if (unknown.isEmpty()) {
-      return Optional.empty();
-    }
-    List<String> names = flags.stream().map(Flag::name).toList();
-    return Choices.nearest(unknown, names);
+  /// Returns the flags that were probably meant, if [#parse] failed because of an unknown one.
+  /// Otherwise returns the flag whose value was wrong or missing.
+  public List<Flag> suggestions() {
+    return FlagSuggestions.of(lastName, flags);
   }
 
   /// Returns the flags from the command line, in order.

@@ -1,6 +1,9 @@
 package org.consulkv.cli.kv;
 
+import java.time.Duration;
 import java.util.List;
+import org.consulkv.base.text.Choices;
+import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -9,10 +12,15 @@ import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.json.JsonObject;
 
 /// Reads the argument with a key or prefix.
 final class KeyArgument {
   private static final String TOO_MANY = "Too many arguments";
+
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+  private static final int MAX_NAMES = 2000;
+  private static final int MAX_LEVELS = 5;
 
   private KeyArgument() {}
 
@@ -40,23 +48,54 @@ final class KeyArgument {
 
   /// Points out a folder that was named without its slash. Scripts are spared the request.
   static void noteFolder(Client client, String key, Terminal terminal) {
-    if (!terminal.isScreen()) {
-      return;
+    if (terminal.isScreen() && !namesIn(client, key + "/").isEmpty()) {
+      terminal.hint(
+          ShellWords.quote(key + "/")
+              + " is a folder. For its keys, add -recurse before that name, with the slash.");
     }
-    String folder = key + "/";
+  }
+
+  /// Names an existing key or folder whose name is close to that of a missing key. It lists one
+  /// level at a time with the caller's token, from the key's folder upwards. Scripts are spared the
+  /// requests.
+  static void noteNeighbour(Client client, String key, Terminal terminal) {
+    for (int end = key.length(), levels = 0;
+        terminal.isScreen() && end > 0 && levels < MAX_LEVELS;
+        levels++) {
+      int start = key.lastIndexOf('/', end - 1) + 1;
+      List<String> names = namesIn(client, key.substring(0, start));
+      if (!names.isEmpty()) {
+        String rest = key.substring(end);
+        List<String> parts =
+            names.stream()
+                .filter(name -> name.endsWith("/") != rest.isEmpty())
+                .map(name -> name.substring(start).replace("/", ""))
+                .toList();
+        Choices.nearest(key.substring(start, end), parts)
+            .map(part -> key.substring(0, start) + part + rest)
+            .filter(near -> rest.isEmpty() || namesIn(client, near).contains(near))
+            .ifPresent(near -> terminal.hint("Did you mean " + Quoting.go(near) + "?"));
+        return;
+      }
+      end = start - 1;
+    }
+  }
+
+  /// Returns the first names with a prefix, up to the next slash; none after an error.
+  private static List<String> namesIn(Client client, String prefix) {
     Request names =
         client
-            .request("GET", "/v1/kv/" + PercentEncoding.key(folder))
+            .withTimeout(LOOKUP_TIMEOUT)
+            .request("GET", "/v1/kv/" + PercentEncoding.key(prefix))
             .param("keys", "")
-            .param("separator", "/");
+            .param("separator", "/")
+            .param("limit", Integer.toString(MAX_NAMES));
     try (Response response = names.send()) {
-      if (response.status() == 200) {
-        terminal.hint(
-            ShellWords.quote(folder)
-                + " is a folder. For its keys, add -recurse before that name, with the slash.");
-      }
+      return response.status() == 200 && response.json() instanceof List<?> found
+          ? found.stream().map(JsonObject::textOf).filter(it -> it.startsWith(prefix)).toList()
+          : List.of();
     } catch (ClientError _) {
-      // The command has its result without the hint.
+      return List.of(); // The command has its result without a hint.
     }
   }
 

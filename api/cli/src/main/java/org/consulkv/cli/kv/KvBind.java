@@ -64,7 +64,9 @@ public final class KvBind extends ClientCommand {
       return terminal.fail("Error! Missing -check, -http, -tcp, -grpc, -check-ttl or -check-file");
     }
     if (!KvWrite.send(request)) {
-      return terminal.fail("Error! No key exists at: " + key);
+      terminal.error("Error! No key exists at: " + key);
+      KeyArgument.noteNeighbour(client, key, terminal);
+      return ExitCode.FAILED;
     }
     terminal.print("Success! Bound: " + key);
     return ExitCode.OK;

@@ -184,6 +184,7 @@ public final class KvGet extends ClientCommand {
       terminal.hint("If the key exists, \"consul kv health KEY\" shows why it does not pass.");
     } else {
       KeyArgument.noteFolder(client, key, terminal);
+      KeyArgument.noteNeighbour(client, key, terminal);
     }
     KeyArgument.noteWildcard(key, terminal);
     return ExitCode.FAILED;

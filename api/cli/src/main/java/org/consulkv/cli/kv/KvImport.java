@@ -11,6 +11,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonError;
@@ -80,9 +81,25 @@ public final class KvImport extends ClientCommand {
       writer.flush();
       return ExitCode.OK;
     } catch (JsonError e) {
-      return terminal.fail("Cannot unmarshal data: " + e.text());
+      terminal.error("Cannot unmarshal data: " + e.text());
+      explainData(arguments.getFirst(), terminal);
+      return ExitCode.FAILED;
     } catch (IOException | UncheckedIOException e) {
       return terminal.fail("Error! Failed to read file: " + e.getMessage());
+    }
+  }
+
+  /// The argument may be the name of a file, or the data may be settings instead of an export.
+  private static void explainData(String argument, Terminal terminal) {
+    boolean isName = argument.matches("[\\w./~][^\\s\"{\\[]*");
+    if (isName && argument.endsWith(".json")) {
+      terminal.hint("To read a file, write @ before its name: " + ShellWords.quote("@" + argument));
+    }
+    if (isName ? argument.matches(".*[./].*") : argument.matches("-|@.*")) {
+      terminal.hint(
+          "This command reads only the output of \"consul kv export\". To turn YAML, JSON or"
+              + " properties files into keys, put them into a directory and run \"consul kv sync"
+              + " -expand DIRECTORY PREFIX\".");
     }
   }
 

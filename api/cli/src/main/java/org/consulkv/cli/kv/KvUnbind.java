@@ -36,7 +36,9 @@ public final class KvUnbind extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
     if (!KvWrite.send(client.delete("/v1/kv-health/" + PercentEncoding.key(key)))) {
-      return terminal.fail("Error! No key exists at: " + key);
+      terminal.error("Error! No key exists at: " + key);
+      KeyArgument.noteNeighbour(client, key, terminal);
+      return ExitCode.FAILED;
     }
     terminal.print("Success! Unbound: " + key);
     return ExitCode.OK;

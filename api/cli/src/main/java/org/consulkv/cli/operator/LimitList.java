@@ -38,7 +38,6 @@ public final class LimitList extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     List<JsonObject> limits =
         JsonObject.objectsOf(client.get("/v1/operator/token-limits").sendOk().json());
     Columns table = new Columns().row("AccessorID", "Rate", "Description");

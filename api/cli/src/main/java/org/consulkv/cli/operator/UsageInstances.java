@@ -50,7 +50,6 @@ public final class UsageInstances extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     if (billable.isOn() && connect.isOn()) {
       return terminal.fail("Cannot specify both -billable and -connect");
     }

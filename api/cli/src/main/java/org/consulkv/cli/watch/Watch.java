@@ -98,6 +98,17 @@ public final class Watch extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
+    terminal.hintAfter(
+        "atch type",
+        () ->
+            List.of(
+                "The usual values of -type are key, keyprefix, services, service, nodes, checks and"
+                    + " event."));
+    for (Flag subject : List.of(key, prefix, service)) {
+      terminal.hintAfter(
+          "a single " + subject.name() + " to",
+          () -> List.of("Name it with " + subject.label() + "."));
+    }
     if (type.text().isEmpty()) {
       return failWithHelp("Watch type must be specified", terminal);
     }

@@ -1,5 +1,9 @@
 package org.consulkv.http.route;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.LogException;
@@ -19,12 +23,35 @@ public final class ApiErrors {
       case ApiException known -> known;
       case CompletionException wrapped when wrapped.getCause() != null -> asApi(wrapped.getCause());
       case LogException log -> new ApiException(kind(log), message(log), log);
+      case RuntimeException other
+          when other.getCause() instanceof IOException disk && isOfDisk(disk) -> {
+        LOG.error("HTTP request failed with an error of the disk", other);
+        yield new ApiException(ErrorKind.STORAGE, describe(disk), other);
+      }
       default -> {
         LOG.error("HTTP request failed with an unexpected error", problem);
         yield new ApiException(
             ErrorKind.INTERNAL, "internal error, see the log of the agent", problem);
       }
     };
+  }
+
+  /// Java reports a failed write with only the text of the system.
+  private static boolean isOfDisk(IOException failure) {
+    return failure instanceof FileSystemException
+        || String.valueOf(failure.getMessage())
+            .matches(".*(No space left|quota exceeded|Read-only file|Input/output error).*");
+  }
+
+  /// Without the path, which is only for the log.
+  private static String describe(IOException cause) {
+    String reason =
+        cause instanceof AccessDeniedException
+            ? "Permission denied"
+            : cause instanceof FileSystemException file ? file.getReason() : cause.getMessage();
+    return "the agent cannot use its data directory: "
+        + Objects.requireNonNullElse(reason, "see its log")
+        + ". Free space or repair its disk, and repeat the request";
   }
 
   private static ErrorKind kind(LogException problem) {

@@ -76,7 +76,6 @@ final class MigrateFollow extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     if (from.text().isEmpty()) {
       return terminal.fail("Missing -from flag");
     }

@@ -80,7 +80,6 @@ final class MigrateSwitch extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     Duration limit = timeout.duration();
     if (!limit.isPositive()) {
       return terminal.fail("The -timeout must be positive");

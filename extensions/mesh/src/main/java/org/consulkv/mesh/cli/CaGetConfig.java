@@ -35,7 +35,6 @@ final class CaGetConfig extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     terminal.print(
         JsonWriter.indented(client.get("/v1/connect/ca/configuration").sendOk().json(), "\t"));
     return ExitCode.OK;

@@ -42,7 +42,6 @@ final class CaSetConfig extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     if (file.text().isEmpty()) {
       return terminal.fail("The -config-file flag is required");
     }

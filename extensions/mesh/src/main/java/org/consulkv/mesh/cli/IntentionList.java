@@ -37,7 +37,6 @@ final class IntentionList extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    refuseArguments(arguments);
     List<JsonObject> all = JsonObject.objectsOf(client.get(Intentions.PATH).sendOk().json());
     if (format.printed(all, terminal)) {
       return all.isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
