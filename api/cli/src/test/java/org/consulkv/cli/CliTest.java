@@ -52,7 +52,7 @@ class CliTest {
   void printsHelpOnStandardErrorForUnknownCommands() {
     assertThat(shell.run()).isEqualTo(127);
     assertThat(shell.run("nosuchcommand")).isEqualTo(127);
-    assertThat(shell.err()).contains("Commands:\n  acl ");
+    assertThat(shell.err()).contains("The commands are acl, ");
     assertThat(shell.run("kv")).isEqualTo(1);
     assertThat(shell.run("kv", "nosuch")).isEqualTo(1);
     assertThat(shell.err()).contains("Commands:\n  bind ");
