@@ -73,6 +73,8 @@ class TypicalMistakesTest {
           """
           kv put size=3 | KEY VALUE with a space
           kv put motd hello world | quotes
+          kv put file pom.xml | @pom.xml
+          services register -name=a -address=h:1 | only a host
           kv delete app/* | no wildcard
           kv get -passing absent | consul kv health
           kv watch app/ echo hi | consul watch -type=keyprefix

@@ -55,7 +55,7 @@ class CliTest {
     assertThat(shell.err()).contains("The commands are acl, ");
     assertThat(shell.run("kv")).isEqualTo(1);
     assertThat(shell.run("kv", "nosuch")).isEqualTo(1);
-    assertThat(shell.err()).contains("Commands:\n  bind ");
+    assertThat(shell.err()).contains("The commands are bind, ");
     assertThat(shell.out()).isEmpty();
   }
 
@@ -120,6 +120,15 @@ class CliTest {
           services register web       | -name=web
           kv import config.yaml       | consul kv sync -expand
           kv import app.json          | @app.json
+          kv put -file=f k            | @FILE
+          kv export a b.json          | >
+          lock -timeout=7d l true     | 168h
+          keyring list                | write -list
+          agent dev                   | write -dev
+          members -insecure           | CONSUL_HTTP_SSL_VERIFY
+          watch app/color             | consul kv watch
+          services register -name=w 80 | -port=
+          services register -check=x  | consul services run
           watch -type=keys            | keyprefix
           watch -type=service         | -service=
           members -http-addr=127.0.0.1:8302 | port 8500
@@ -127,7 +136,7 @@ class CliTest {
   void correctsAMistakeInAFewLines(String line, String correction) {
     assertThat(shell.run(line.split(" "))).isNotZero();
     assertThat(shell.err()).contains(correction);
-    assertThat(shell.err().lines()).hasSizeLessThanOrEqualTo(7);
+    assertThat(shell.err().lines()).hasSizeLessThanOrEqualTo(8);
     assertThat(shell.out()).isEmpty();
   }
 
@@ -168,7 +177,7 @@ class CliTest {
             new Setting("config-file", "c"),
             new Setting("dev", "true"));
     assertThat(shell.run("agent", "-dev", "extra")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("==> Unexpected extra arguments: [extra]\n");
+    assertThat(shell.err()).startsWith("==> Unexpected extra arguments: [extra]\n");
     assertThat(shell.run("agent", "-nosuch")).isEqualTo(1);
     assertThat(shell.err())
         .endsWith("==> error parsing flags: flag provided but not defined: -nosuch\n");

@@ -35,8 +35,10 @@ class ScreenOutputTest {
     agent
         .on("DELETE /v1/kv/app", 200, "true")
         .on("DELETE /v1/kv/other", 200, "true")
-        .on("GET /v1/kv/app/?keys=&separator=%2F", 200, "[\"app/a\"]")
-        .on("GET /v1/kv/other/?keys=&separator=%2F", 404, "", "X-Consul-Default-Acl-Policy: deny");
+        .on("GET /v1/kv/app/?keys=&limit=2000&separator=%2F", 200, "[\"app/a\"]")
+        .on(
+            "GET /v1/kv/other/?keys=&limit=2000&separator=%2F",
+            404, "", "X-Consul-Default-Acl-Policy: deny");
     shell.run("kv", verb, "app");
     assertThat(agent.requests()).hasSize(1);
     shell.onScreen().run("kv", verb, "app");

@@ -11,6 +11,7 @@ import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
@@ -41,6 +42,15 @@ public final class ServicesRegister extends ClientCommand {
   }
 
   @Override
+  protected int onInvalidFlags(FlagError error, Terminal terminal) {
+    if (error.text().matches(".*: -(.*check.*|health.*|http|tcp|ttl|interval)")) {
+      terminal.hint(
+          "Define health checks in a file, or start the program with \"consul services run\".");
+    }
+    return ExitCode.FAILED;
+  }
+
+  @Override
   protected String failure() {
     return "Error registering service";
   }
@@ -51,14 +61,20 @@ public final class ServicesRegister extends ClientCommand {
       return terminal.fail("Service registration requires at least one argument or flags.");
     }
     if (!arguments.isEmpty() && serviceFlags.hasName()) {
-      return terminal.fail("Service registration requires arguments or flags, not both.");
+      terminal.error("Service registration requires arguments or flags, not both.");
+      terminal.hint(
+          "Arguments are files. Give all else as options, such as -port=8080 -address=HOST.");
+      return ExitCode.FAILED;
     }
     List<JsonObject> services = new ArrayList<>();
     if (arguments.isEmpty()) {
       services.add(serviceFlags.definition());
     }
     for (String file : arguments) {
-      ServiceFile.explainName(file, "To register a service without a file, give -name=", terminal);
+      ServiceFile.explainName(
+          file,
+          "Without a file, use options: consul services register -port=PORT -name=",
+          terminal);
       services.addAll(ServiceFile.read(file, hcl));
     }
     for (JsonObject service : services) {
@@ -73,6 +89,10 @@ public final class ServicesRegister extends ClientCommand {
         return terminal.fail("Error registering service " + Quoting.go(shown) + ": " + e.text());
       }
       terminal.print("Registered service: " + shown);
+      if (JsonObject.textOf(service.find("Address")).matches("[^:]+:[0-9]+|.*://.*")) {
+        terminal.hint(
+            "The address should be only a host. Register again, with the port in -port or port.");
+      }
     }
     return ExitCode.OK;
   }

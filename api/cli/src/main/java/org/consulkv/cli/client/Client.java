@@ -91,6 +91,11 @@ public final class Client {
     return new Client(config, limit, usage);
   }
 
+  /// Returns a client for the lookups of a hint, which do not count in [#usage].
+  public Client forHints() {
+    return new Client(config).withTimeout(Duration.ofSeconds(2));
+  }
+
   public Usage usage() {
     return usage;
   }

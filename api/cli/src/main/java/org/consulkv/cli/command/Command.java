@@ -63,6 +63,15 @@ public abstract class Command {
   /// Parses the flags and runs the command. After a success, warns about each flag that the command
   /// did not use.
   public final int execute(List<String> arguments, Terminal terminal) {
+    int status = parseAndRun(arguments, terminal);
+    if (status == ExitCode.FAILED
+        && arguments.stream().anyMatch(word -> word.matches("(--?[a-z-]+=)?[0-9]{1,4}[dw]"))) {
+      terminal.hint("A duration has no unit for days or weeks. Write hours: 7d is 168h.");
+    }
+    return status;
+  }
+
+  private int parseAndRun(List<String> arguments, Terminal terminal) {
     List<String> rest;
     try {
       rest = flags.parse(arguments);
@@ -86,8 +95,10 @@ public abstract class Command {
   /// Prevents that arguments are ignored in silence: `maint -enable web` must not put the whole
   /// node into maintenance. The usage line says whether a command has any.
   private boolean acceptsArguments(List<String> arguments, Terminal terminal) {
-    if (!describe().usage().endsWith("[options]") || name().equals("consul agent")) {
-      terminal.hintAfter(TOO_MANY, () -> surplusHints(arguments));
+    String usage = describe().usage();
+    boolean isAgent = usage.startsWith("consul agent ");
+    if (isAgent || !usage.endsWith("[options]")) {
+      terminal.hintAfter(isAgent ? "Unexpected extra" : TOO_MANY, () -> surplusHints(arguments));
       return true;
     }
     if (name().matches(IGNORING_ARGUMENTS) && !hasMisplacedOptions()) {
@@ -106,10 +117,17 @@ public abstract class Command {
     if (hasMisplacedOptions()) {
       return List.of();
     }
-    return List.of(
-        arguments.getFirst().matches("true|false")
-            ? "Give a switch alone, or its value after an equals sign, as in -stale=false."
-            : "Usage: " + describe().usage());
+    String first = arguments.getFirst();
+    if (first.matches("true|false")) {
+      return List.of("Give a switch alone, or its value after an equals sign, as in -stale=false.");
+    }
+    if (flags.sections().values().stream()
+        .flatMap(List::stream)
+        .anyMatch(it -> it.name().equals(first))) {
+      return List.of("For the option of that name, write -" + first + ".");
+    }
+    CommandHelp help = describe();
+    return List.of("Usage: " + help.usage(), "Example: " + help.examples().getFirst());
   }
 
   /// Says what to give a command without arguments instead.
@@ -135,7 +153,9 @@ public abstract class Command {
               + flag.description()
               + ".");
     }
-    if (suggested.isEmpty()) {
+    if (suggested.isEmpty() && error.text().matches(".*: -(k|insecure.*|(tls-)?skip-verify)")) {
+      terminal.hint("To accept any certificate, set CONSUL_HTTP_SSL_VERIFY=false.");
+    } else if (suggested.isEmpty()) {
       ownOptions().ifPresent(terminal::hint);
     }
   }

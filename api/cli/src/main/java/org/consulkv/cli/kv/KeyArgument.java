@@ -1,6 +1,5 @@
 package org.consulkv.cli.kv;
 
-import java.time.Duration;
 import java.util.List;
 import org.consulkv.base.text.Choices;
 import org.consulkv.base.text.Quoting;
@@ -18,7 +17,6 @@ import org.consulkv.cli.json.JsonObject;
 final class KeyArgument {
   private static final String TOO_MANY = "Too many arguments";
 
-  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_NAMES = 2000;
   private static final int MAX_LEVELS = 5;
 
@@ -85,7 +83,7 @@ final class KeyArgument {
   private static List<String> namesIn(Client client, String prefix) {
     Request names =
         client
-            .withTimeout(LOOKUP_TIMEOUT)
+            .forHints()
             .request("GET", "/v1/kv/" + PercentEncoding.key(prefix))
             .param("keys", "")
             .param("separator", "/")

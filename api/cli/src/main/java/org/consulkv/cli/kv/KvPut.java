@@ -1,5 +1,6 @@
 package org.consulkv.cli.kv;
 
+import java.io.File;
 import java.util.List;
 import org.consulkv.base.text.GoBase64;
 import org.consulkv.cli.client.Client;
@@ -13,6 +14,7 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.ShellWords;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
 
 /// `consul kv put`.
@@ -99,9 +101,29 @@ public final class KvPut extends ClientCommand {
       if (arguments.size() == 1 && key.matches("[^=]+=[^=].*")) {
         terminal.hint(
             "The key's name includes the =, and its value is empty. Write KEY VALUE with a space.");
+      } else if (arguments.size() == 2 && namesFile(arguments.get(1))) {
+        terminal.hint(
+            "The value is the name of a file. To store its contents, write "
+                + ShellWords.quote("@" + arguments.get(1)));
       }
     }
     return status;
+  }
+
+  private static boolean namesFile(String value) {
+    return !value.startsWith("@")
+        && value.contains(".")
+        && value.length() < 256
+        && new File(value).isFile();
+  }
+
+  @Override
+  protected int onInvalidFlags(FlagError error, Terminal terminal) {
+    if (error.text().matches(".*: -(f|(from-)?file|key|value|data)")) {
+      terminal.hint(
+          "KEY and DATA are arguments. DATA is the value, @FILE, or - for standard input.");
+    }
+    return ExitCode.FAILED;
   }
 
   private int send(Request request, String key, Terminal terminal) {

@@ -99,7 +99,7 @@ public final class Watch extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     terminal.hintAfter(
-        "atch type",
+        "Unsupported watch type",
         () ->
             List.of(
                 "The usual values of -type are key, keyprefix, services, service, nodes, checks and"
@@ -110,7 +110,9 @@ public final class Watch extends ClientCommand {
           () -> List.of("Name it with " + subject.label() + "."));
     }
     if (type.text().isEmpty()) {
-      return failWithHelp("Watch type must be specified", terminal);
+      int status = failWithHelp("Watch type must be specified", terminal);
+      terminal.hint("To print the changes of a key or folder: consul kv watch KEY");
+      return status;
     }
     WatchQuery query = WatchQuery.of(spec());
     refuseFlagsOfOtherTypes();

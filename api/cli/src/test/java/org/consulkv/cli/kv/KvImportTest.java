@@ -55,7 +55,7 @@ class KvImportTest {
 
     assertThat(shell.input(data.substring(0, data.length() - 1)).run("kv", "import", "-"))
         .isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Cannot unmarshal data: unexpected end of JSON input\n");
+    assertThat(shell.err()).startsWith("Cannot unmarshal data: unexpected end of JSON input\n");
     assertThat(agent.requests()).isEmpty();
   }
 

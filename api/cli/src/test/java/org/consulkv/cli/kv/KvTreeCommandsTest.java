@@ -104,7 +104,7 @@ class KvTreeCommandsTest {
   void refusesToImportInvalidJson() {
     assertThat(shell.input("not json").run("kv", "import", "-")).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo(
+        .startsWith(
             "Cannot unmarshal data: invalid character 'o' in literal null (expecting 'u')\n");
   }
 

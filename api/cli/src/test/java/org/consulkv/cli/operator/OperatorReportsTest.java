@@ -100,9 +100,9 @@ class OperatorReportsTest {
   @Test
   void saysThatTopAndLimitsTakeOneArgument() {
     assertThat(shell.run("operator", "top", "a", "b")).isOne();
-    assertThat(shell.err()).isEqualTo("Too many arguments (expected at most 1, got 2)\n");
+    assertThat(shell.err()).startsWith("Too many arguments (expected at most 1, got 2)\n");
     assertThat(shell.run("operator", "limit", "delete", "a", "b")).isOne();
-    assertThat(shell.err()).isEqualTo("Too many arguments (expected 1, got 2)\n");
+    assertThat(shell.err()).startsWith("Too many arguments (expected 1, got 2)\n");
   }
 
   @Test

@@ -249,9 +249,9 @@ class WatcherTest {
   @Test
   void refusesAWatchWithoutASubject() {
     assertThat(shell.run("watch", "-type=key")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Must specify a single key to watch\n");
+    assertThat(shell.err()).startsWith("Must specify a single key to watch\n");
     assertThat(shell.run("watch", "-type=nosuch")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Unsupported watch type: nosuch\n");
+    assertThat(shell.err()).startsWith("Unsupported watch type: nosuch\n");
     assertThat(shell.run("watch")).isEqualTo(1);
     assertThat(shell.err()).startsWith("Watch type must be specified\n\nUsage: consul watch");
   }
