@@ -7,10 +7,13 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.consulkv.base.config.AgentFlag;
+import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.agent.AgentRuntime.Setting;
 import org.consulkv.cli.catalog.HclReader;
+import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.operator.StoppedServer;
 import org.consulkv.cli.snapshot.ImportReport;
@@ -42,7 +45,19 @@ final class AgentCommands implements AgentRuntime {
     try {
       return AgentProgram.run(new SecureMode(flags), terminal.out(), terminal.err());
     } catch (ConfigException e) {
-      return terminal.fail("==> " + e.getMessage());
+      terminal.error("==> " + e.getMessage());
+      // The errors name keys, which the user may have set with a flag, or may want to.
+      KeySchema.CONSUL.flags().values().stream()
+          .filter(flag -> flag.path() != null && flag.path().contains("_"))
+          .filter(
+              flag -> String.valueOf(e.getMessage()).matches("(?s).*\\b" + flag.path() + "\\b.*"))
+          .filter(flag -> flag.section() != AgentFlag.Section.COMPATIBILITY)
+          .filter(_ -> !String.valueOf(e.getMessage()).startsWith("failed to parse"))
+          .limit(3)
+          .forEach(flag ->
+              terminal.hint(
+                  "On the command line, " + flag.path() + " is the option -" + flag.name() + "."));
+      return ExitCode.FAILED;
     }
   }
 

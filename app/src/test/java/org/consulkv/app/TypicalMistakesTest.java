@@ -73,6 +73,16 @@ class TypicalMistakesTest {
           """
           kv put size=3 | KEY VALUE with a space
           kv put motd hello world | quotes
+          kv put a//b v | must not contain //
+          kv get -recurse -filter=host app | compares a field
+          kv renew app/color | -ttl=30s
+          kv history app/ | -recurse
+          kv put -acquire -session=me k | consul lock
+          maint -enable -service=absent | consul catalog service
+          force-leave absent | consul members
+          monitor -log-level=verbose | debug
+          snapshot restore pom.xml | consul kv import
+          agent -server | -data-dir
           kv put file pom.xml | @pom.xml
           services register -name=a -address=h:1 | only a host
           kv delete app/* | no wildcard
@@ -119,6 +129,16 @@ class TypicalMistakesTest {
     }
     assertThat(secured.consul(true, "kv", "get", token, "shop/db/pasword"))
         .doesNotContain("password");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http_port = 1, ports { http = ",
+    "default_policy = 1, acl { default_policy = ",
+    "bind = 1, bind_addr"
+  })
+  void namesTheKeyOfAFlagAndTheBlockOfAKey(String setting, String correction) {
+    assertThat(open.consul("agent", "-hcl=" + setting)).startsWith("1 ").contains(correction);
   }
 
   @Test

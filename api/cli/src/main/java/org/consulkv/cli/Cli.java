@@ -130,7 +130,9 @@ public final class Cli {
       terminal.hint("Did you mean \"" + help.usage() + "\"? " + help.summary() + ".");
     }
     if (suggested.isEmpty()) {
-      terminal.hint("The commands are " + String.join(", ", commands.subcommands(group)) + ".");
+      terminal.hint(
+          CommandSuggestions.recipe(args)
+              .orElse("The commands are " + String.join(", ", commands.subcommands(group)) + "."));
     }
     terminal.error("Run \"" + program + " -help\" to see what each command does.");
   }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.Choices;
 
@@ -65,11 +66,19 @@ final class CommandSuggestions {
           Map.entry("(services? )?(maintenance|drain|disable|enable)", "maint"),
           Map.entry("(kv )?(lock|unlock|acquire|elect)|sessions?( .*)?", "lock"),
           Map.entry("kv (ttl|expire)|lease( .*)?", "kv put,kv renew"),
-          Map.entry("kv (cp|copy|mv|move|rename)", "kv export,kv import,kv delete"),
           Map.entry("whoami", "acl token read"),
           Map.entry("config (validate|check|test)", "validate"));
 
   private CommandSuggestions() {}
+
+  /// Says how to do what no command does; empty for other words.
+  static Optional<String> recipe(List<String> arguments) {
+    return String.join(" ", arguments).matches("(?s)(kv )?(cp|copy|mv|move|rename)( .*)?")
+        ? Optional.of(
+            "To copy a key: consul kv get -raw OLD | consul kv put NEW -. To move it, then run"
+                + " consul kv delete OLD.")
+        : Optional.empty();
+  }
 
   /// Returns the names of the best commands or groups; empty if nothing is similar.
   ///

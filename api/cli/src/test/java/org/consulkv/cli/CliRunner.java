@@ -182,6 +182,11 @@ public final class CliRunner {
   }
 
   public String err() {
+    return errWithExamples().replaceAll("Hint: Example: .*\n", "");
+  }
+
+  /// Standard error with the examples from the help, which follow every mistake in the arguments.
+  public String errWithExamples() {
     return err.toString(StandardCharsets.UTF_8);
   }
 }

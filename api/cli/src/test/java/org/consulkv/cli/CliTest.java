@@ -123,8 +123,14 @@ class CliTest {
           kv put -file=f k            | @FILE
           kv export a b.json          | >
           lock -timeout=7d l true     | 168h
-          keyring list                | write -list
-          agent dev                   | write -dev
+          keyring list                | option -list
+          agent dev                   | option -dev
+          maint on                    | option -enable
+          lock jobs/nightly           | Example: consul lock
+          kv put k v --ttl 60         | -ttl=60s
+          kv get -rev=2 k             | A POINT is
+          kv cp a b                   | consul kv get -raw
+          acl token delete ci         | consul acl token list
           members -insecure           | CONSUL_HTTP_SSL_VERIFY
           watch app/color             | consul kv watch
           services register -name=w 80 | -port=
@@ -135,8 +141,8 @@ class CliTest {
           """)
   void correctsAMistakeInAFewLines(String line, String correction) {
     assertThat(shell.run(line.split(" "))).isNotZero();
-    assertThat(shell.err()).contains(correction);
-    assertThat(shell.err().lines()).hasSizeLessThanOrEqualTo(8);
+    assertThat(shell.errWithExamples()).contains(correction);
+    assertThat(shell.errWithExamples().lines()).hasSizeLessThanOrEqualTo(8);
     assertThat(shell.out()).isEmpty();
   }
 

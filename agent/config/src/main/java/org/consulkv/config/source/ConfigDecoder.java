@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import org.consulkv.base.config.AgentFlag;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.config.KeySpec;
 import org.consulkv.base.config.KeySpec.Kind;
@@ -67,8 +68,25 @@ final class ConfigDecoder {
         error(field.line(), "invalid config key " + path, keyHint(field.name(), keys)));
   }
 
-  /// Suggests the nearest key, or lists the keys of a small block.
-  private static String keyHint(String name, Map<String, KeySpec> keys) {
+  /// Names the key of a flag with this name, or of this name in another block. Otherwise suggests
+  /// the nearest key, or lists the keys of a small block.
+  private String keyHint(String name, Map<String, KeySpec> keys) {
+    AgentFlag flag = schema.flags().get(name.replace('_', '-'));
+    List<String> elsewhere =
+        flag != null && flag.path() != null
+            ? List.of(flag.path())
+            : schema.paths().keySet().stream()
+                .filter(path -> path.endsWith("." + name) || path.replace('.', '_').equals(name))
+                .toList();
+    if (elsewhere.size() == 1
+        && elsewhere.getFirst().contains(".")
+        && Choices.nearest(name, keys.keySet()).isEmpty()) {
+      String path = elsewhere.getFirst();
+      int depth = path.length() - path.replace(".", "").length();
+      return "; did you mean " + path.replace(".", " { ") + " = ..." + " }".repeat(depth) + "?";
+    } else if (flag != null && keys.containsKey(String.valueOf(flag.path()))) {
+      return "; " + Choices.hint(String.valueOf(flag.path()), keys.keySet());
+    }
     var names = new TreeSet<>(keys.keySet());
     boolean listable = !names.isEmpty() && names.size() <= MAX_LISTED_KEYS;
     return listable || Choices.nearest(name, names).isPresent()

@@ -108,12 +108,6 @@ public final class Advice {
           DOCTOR);
     } else if (says(failure, "No path to datacenter")) {
       return List.of("The agent reaches no server of that datacenter.", knownDatacenters());
-    } else if (says(failure, "ACL support disabled")) {
-      return List.of("Access control is off. Set acl.enabled on all agents, and restart them.");
-    } else if (says(failure, "No such ACL policy")) {
-      return List.of("\"consul acl policy list\" shows the policies that exist.");
-    } else if (says(failure, "No such ACL role")) {
-      return List.of("\"consul acl role list\" shows the roles that exist.");
     } else if (failure.status() == 429) {
       return List.of(
           "This caller has exceeded its share or a limit. Send fewer requests at once, or try again"

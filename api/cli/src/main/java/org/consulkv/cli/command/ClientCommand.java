@@ -29,14 +29,24 @@ public abstract class ClientCommand extends Command {
       return terminal.fail("Error connecting to Consul agent: " + e.text());
     }
     Advice.install(client, clientFlags.options(), terminal);
+    int status;
     try {
-      int status = run(arguments, client, terminal);
+      status = run(arguments, client, terminal);
       recordUse(client);
       noteHiddenResults(client, terminal);
-      return status;
     } catch (ClientError e) {
       return terminal.fail(failure() + ": " + e.text());
+    } catch (CommandError e) {
+      status = terminal.fail(e.text());
     }
+    // A command that fails before it has called the agent was usually written wrongly.
+    if (status == ExitCode.FAILED
+        && !client.usage().any()
+        && !terminal.hasAdvised()
+        && !hasMisplacedOptions()) {
+      describe().examples().stream().limit(2).forEach(it -> terminal.hint("Example: " + it));
+    }
+    return status;
   }
 
   /// Says once if access control has hidden results. A command that runs until it is interrupted

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
@@ -64,11 +66,29 @@ public abstract class Command {
   /// did not use.
   public final int execute(List<String> arguments, Terminal terminal) {
     int status = parseAndRun(arguments, terminal);
-    if (status == ExitCode.FAILED
-        && arguments.stream().anyMatch(word -> word.matches("(--?[a-z-]+=)?[0-9]{1,4}[dw]"))) {
-      terminal.hint("A duration has no unit for days or weeks. Write hours: 7d is 168h.");
+    if (status == ExitCode.FAILED) {
+      explainDurations(arguments, terminal);
     }
     return status;
+  }
+
+  /// Reads the arguments as they were typed, because the option may be misplaced, or its value may
+  /// be checked only by the agent.
+  private void explainDurations(List<String> arguments, Terminal terminal) {
+    Matcher option =
+        Pattern.compile("(?:^| )--?([a-z-]+)[= ]([0-9]{1,6})([dw]?)(?= |$)")
+            .matcher(String.join(" ", arguments));
+    while (option.find()) {
+      Flag flag = flags.find(option.group(1));
+      if (!option.group(3).isEmpty()) {
+        terminal.hint("A duration has no unit for days or weeks. Write hours: 7d is 168h.");
+      } else if (flag != null
+          && flag.label().endsWith("=DURATION")
+          && !option.group(2).equals("0")) {
+        terminal.hint(
+            "A duration needs a unit, as in -" + flag.name() + "=" + option.group(2) + "s.");
+      }
+    }
   }
 
   private int parseAndRun(List<String> arguments, Terminal terminal) {
@@ -121,10 +141,11 @@ public abstract class Command {
     if (first.matches("true|false")) {
       return List.of("Give a switch alone, or its value after an equals sign, as in -stale=false.");
     }
-    if (flags.sections().values().stream()
-        .flatMap(List::stream)
-        .anyMatch(it -> it.name().equals(first))) {
-      return List.of("For the option of that name, write -" + first + ".");
+    for (Flag flag : flags.sections().values().stream().flatMap(List::stream).toList()) {
+      if (flag.name()
+          .equals(first.equals("on") ? "enable" : first.equals("off") ? "disable" : first)) {
+        return List.of("Did you mean the option " + flag.label() + "?");
+      }
     }
     CommandHelp help = describe();
     return List.of("Usage: " + help.usage(), "Example: " + help.examples().getFirst());
@@ -132,7 +153,14 @@ public abstract class Command {
 
   /// Says what to give a command without arguments instead.
   protected String describeSurplus() {
-    return ownOptions().orElse(describe().summary() + ". It has no arguments.");
+    return ownOptions().orElse(describe().summary() + ". It has no arguments.") + listHint();
+  }
+
+  /// Names the command that lists what an `acl` command selects; empty for other commands.
+  private String listHint() {
+    return name().matches("consul acl \\S+ (read|update|delete|clone)")
+        ? ". \"" + name().replaceFirst("\\S+$", "list") + "\" shows the IDs and names."
+        : "";
   }
 
   private Optional<String> ownOptions() {
@@ -152,6 +180,11 @@ public abstract class Command {
                   : flag.label() + ": ")
               + flag.description()
               + ".");
+      String placeholder = flag.label().replaceFirst(".*=", "");
+      Pattern.compile("An? " + Pattern.quote(placeholder) + " is .*?[.](?=\\s|$)", Pattern.DOTALL)
+          .matcher(describe().details())
+          .results()
+          .forEach(sentence -> terminal.hint(sentence.group().replace('\n', ' ')));
     }
     if (suggested.isEmpty() && error.text().matches(".*: -(k|insecure.*|(tls-)?skip-verify)")) {
       terminal.hint("To accept any certificate, set CONSUL_HTTP_SSL_VERIFY=false.");

@@ -20,6 +20,7 @@ final class Hints {
 
   private final SequencedMap<String, Supplier<List<String>>> waiting = new LinkedHashMap<>();
   private final Set<String> printed = new HashSet<>();
+  private boolean hasShownUsage;
 
   synchronized void attach(String error, Supplier<List<String>> hints) {
     waiting.putLast(error, hints);
@@ -30,6 +31,7 @@ final class Hints {
 
   /// Removes and returns the hints for the errors that this line reports.
   synchronized List<Supplier<List<String>>> take(String line) {
+    hasShownUsage |= line.contains("Usage: ");
     List<Supplier<List<String>>> due = new ArrayList<>();
     for (var entry : waiting.entrySet()) {
       if (line.contains(entry.getKey())) {
@@ -38,6 +40,11 @@ final class Hints {
     }
     waiting.values().removeAll(due);
     return due;
+  }
+
+  /// Whether a hint or the usage was printed.
+  synchronized boolean hasAdvised() {
+    return hasShownUsage || !printed.isEmpty();
   }
 
   /// Returns false if the hint must not be printed, because it was already.

@@ -142,6 +142,7 @@ public final class Terminal {
     for (Supplier<List<String>> due : hints.take(line)) {
       due.get().forEach(this::hint);
     }
+    NextSteps.after(line).forEach(this::hint);
   }
 
   /// Prints a cause or a next step on standard error, unless it was printed before.
@@ -149,6 +150,11 @@ public final class Terminal {
     if (hints.markPrinted(text)) {
       write(err, ("Hint: " + text).getBytes(StandardCharsets.UTF_8));
     }
+  }
+
+  /// Whether a hint or the usage was printed.
+  boolean hasAdvised() {
+    return hints.hasAdvised();
   }
 
   /// Prints hints after the next line on standard error that contains this error.

@@ -126,7 +126,8 @@ public final class FlagSet {
     given.add(new Given(flag, value));
   }
 
-  @Nullable Flag find(String name) {
+  /// Returns the declared flag with this name, or null.
+  public @Nullable Flag find(String name) {
     for (Flag flag : flags) {
       if (flag.name().equals(name)) {
         return flag;

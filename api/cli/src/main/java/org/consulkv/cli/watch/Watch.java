@@ -98,17 +98,6 @@ public final class Watch extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    terminal.hintAfter(
-        "Unsupported watch type",
-        () ->
-            List.of(
-                "The usual values of -type are key, keyprefix, services, service, nodes, checks and"
-                    + " event."));
-    for (Flag subject : List.of(key, prefix, service)) {
-      terminal.hintAfter(
-          "a single " + subject.name() + " to",
-          () -> List.of("Name it with " + subject.label() + "."));
-    }
     if (type.text().isEmpty()) {
       int status = failWithHelp("Watch type must be specified", terminal);
       terminal.hint("To print the changes of a key or folder: consul kv watch KEY");

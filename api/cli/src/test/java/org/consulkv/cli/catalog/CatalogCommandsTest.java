@@ -127,6 +127,6 @@ class CatalogCommandsTest {
     assertThat(shell.run("rtt", "a", "b")).isZero();
     assertThat(shell.out()).isEqualTo("Estimated a <-> b rtt: 7.500 ms (using LAN coordinates)\n");
     assertThat(shell.run("rtt", "a", "c")).isEqualTo(1);
-    assertThat(shell.err()).isEqualTo("Could not find a coordinate for node \"c\"\n");
+    assertThat(shell.err()).startsWith("Could not find a coordinate for node \"c\"\n");
   }
 }

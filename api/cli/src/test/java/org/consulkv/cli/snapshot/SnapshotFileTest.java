@@ -65,14 +65,15 @@ class SnapshotFileTest {
     Path junk = Files.writeString(folder.resolve("junk"), "junk");
     assertThat(shell.run("snapshot", "inspect", junk.toString())).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo("Error reading snapshot: failed to decompress snapshot: unexpected EOF\n");
+        .startsWith("Error reading snapshot: failed to decompress snapshot: unexpected EOF\n");
     Files.writeString(junk, "a longer piece of junk");
     shell.run("snapshot", "inspect", junk.toString());
     assertThat(shell.err())
-        .isEqualTo("Error reading snapshot: failed to decompress snapshot: gzip: invalid header\n");
+        .startsWith(
+            "Error reading snapshot: failed to decompress snapshot: gzip: invalid header\n");
     shell.run("snapshot", "inspect", "nosuch");
     assertThat(shell.err())
-        .isEqualTo("Error opening snapshot file: open nosuch: no such file or directory\n");
+        .startsWith("Error opening snapshot file: open nosuch: no such file or directory\n");
   }
 
   @Test
@@ -99,7 +100,7 @@ class SnapshotFileTest {
     Files.write(file, Arrays.copyOf(whole, whole.length - 20));
     assertThat(shell.run("snapshot", "inspect", file.toString())).isEqualTo(1);
     assertThat(shell.err())
-        .isEqualTo("Error reading snapshot: failed to decompress snapshot: unexpected EOF\n");
+        .startsWith("Error reading snapshot: failed to decompress snapshot: unexpected EOF\n");
   }
 
   @Test
