@@ -65,7 +65,6 @@ final class CommandSuggestions {
           Map.entry("restore", "snapshot restore"),
           Map.entry("(services? )?(maintenance|drain|disable|enable)", "maint"),
           Map.entry("(kv )?(lock|unlock|acquire|elect)|sessions?( .*)?", "lock"),
-          Map.entry("kv (ttl|expire)|lease( .*)?", "kv put,kv renew"),
           Map.entry("whoami", "acl token read"),
           Map.entry("config (validate|check|test)", "validate"));
 
@@ -73,10 +72,16 @@ final class CommandSuggestions {
 
   /// Says how to do what no command does; empty for other words.
   static Optional<String> recipe(List<String> arguments) {
-    return String.join(" ", arguments).matches("(?s)(kv )?(cp|copy|mv|move|rename)( .*)?")
+    String line = String.join(" ", arguments);
+    if (line.matches("(?s)(kv )?(cp|copy|mv|move|rename)( .*)?")) {
+      return Optional.of(
+          "To copy a key: consul kv get -raw OLD | consul kv put NEW -. To move it, then run consul"
+              + " kv delete OLD.");
+    }
+    return line.matches("(?s)(kv )?(ttl|expire|lease)( .*)?")
         ? Optional.of(
-            "To copy a key: consul kv get -raw OLD | consul kv put NEW -. To move it, then run"
-                + " consul kv delete OLD.")
+            "To set a TTL: consul kv put -ttl=60s KEY VALUE, or consul kv renew -ttl=60s KEY. To"
+                + " read it: consul kv get -ttl KEY.")
         : Optional.empty();
   }
 
@@ -91,6 +96,9 @@ final class CommandSuggestions {
             .limit(Math.max(MAX_WORDS, known + 1))
             .map(Ascii::lower)
             .toList();
+    if (recipe(arguments).isPresent()) {
+      return List.of();
+    }
     for (int length = words.size(); length > known; length--) {
       for (Map.Entry<String, String> idiom : IDIOMS) {
         if (String.join(" ", words.subList(0, length)).matches(idiom.getKey())) {

@@ -130,6 +130,11 @@ class CliTest {
           kv put k v --ttl 60         | -ttl=60s
           kv get -rev=2 k             | A POINT is
           kv cp a b                   | consul kv get -raw
+          kv expire k 60s             | -ttl=60s
+          kv get app/ --keys-only     | Did you mean -keys?
+          kv put k v --expire=5s      | Did you mean -ttl
+          services register -tags=a   | Repeat the option
+          watch -type=key -prefix=a   | -type=keyprefix
           acl token delete ci         | consul acl token list
           members -insecure           | CONSUL_HTTP_SSL_VERIFY
           watch app/color             | consul kv watch

@@ -89,6 +89,12 @@ public final class ServicesRegister extends ClientCommand {
         return terminal.fail("Error registering service " + Quoting.go(shown) + ": " + e.text());
       }
       terminal.print("Registered service: " + shown);
+      if (arguments.isEmpty()
+          && service.find("Tags") instanceof List<?> tags
+          && tags.size() == 1
+          && String.valueOf(tags.getFirst()).matches("[\\w-]+(,[\\w-]+)+")) {
+        terminal.hint("That is one tag with a comma. For several, repeat -tag.");
+      }
       if (JsonObject.textOf(service.find("Address")).matches("[^:]+:[0-9]+|.*://.*")) {
         terminal.hint(
             "The address should be only a host. Register again, with the port in -port or port.");

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
@@ -137,6 +138,15 @@ public abstract class Command {
     if (hasMisplacedOptions()) {
       return List.of();
     }
+    for (String word : arguments) {
+      if (word.matches("--?[a-zA-Z].*")) {
+        String name = word.replaceFirst("--?([^=]*).*", "$1");
+        return Stream.concat(
+                Stream.of("Options come before arguments, and there is no option -" + name + "."),
+                flags.suggestions(name).stream().map(it -> explain(it, "Did you mean ", "? ")))
+            .toList();
+      }
+    }
     String first = arguments.getFirst();
     if (first.matches("true|false")) {
       return List.of("Give a switch alone, or its value after an equals sign, as in -stale=false.");
@@ -171,15 +181,21 @@ public abstract class Command {
             "Its own options: " + String.join(" ", own.stream().map(Flag::label).toList()));
   }
 
+  private static String explain(Flag flag, String before, String after) {
+    String notes =
+        flag.isRepeatable()
+            ? " Repeat the option for each value."
+            : flag.label().endsWith("=N") ? " N is a whole number." : "";
+    return before + flag.label() + after + flag.description() + "." + notes;
+  }
+
   private void suggestFlags(FlagError error, Terminal terminal) {
     List<Flag> suggested = flags.suggestions();
     for (Flag flag : suggested) {
       terminal.hint(
-          (error.text().startsWith("flag provided")
-                  ? "Did you mean " + flag.label() + "? "
-                  : flag.label() + ": ")
-              + flag.description()
-              + ".");
+          error.text().startsWith("flag provided")
+              ? explain(flag, "Did you mean ", "? ")
+              : explain(flag, "", ": "));
       String placeholder = flag.label().replaceFirst(".*=", "");
       Pattern.compile("An? " + Pattern.quote(placeholder) + " is .*?[.](?=\\s|$)", Pattern.DOTALL)
           .matcher(describe().details())

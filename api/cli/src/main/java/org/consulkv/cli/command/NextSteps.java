@@ -53,11 +53,13 @@ final class NextSteps {
       Unsupported watch type
       The usual values of -type are key, keyprefix, services, service, nodes, checks and event.
       Must specify a single key
-      Name it with -key=KEY.
+      Name it with -key=KEY. For a folder, give -type=keyprefix and -prefix=PREFIX.
       Must specify a single prefix
-      Name it with -prefix=PREFIX.
+      Name it with -prefix=PREFIX. For one key, give -type=key and -key=KEY.
       Must specify a single service to
       Name it with -service=NAME.
+      invalid ip address
+      Give only an IP address. Ports have options of their own, such as -http-port.
       Unknown log level
       The levels are trace, debug, info, warn and error.
       invalid config entry kind

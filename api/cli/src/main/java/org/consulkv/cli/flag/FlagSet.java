@@ -139,7 +139,12 @@ public final class FlagSet {
   /// Returns the flags that were probably meant, if [#parse] failed because of an unknown one.
   /// Otherwise returns the flag whose value was wrong or missing.
   public List<Flag> suggestions() {
-    return FlagSuggestions.of(lastName, flags);
+    return suggestions(lastName);
+  }
+
+  /// Returns the flags that an unknown name probably means.
+  public List<Flag> suggestions(String name) {
+    return FlagSuggestions.of(name, flags);
   }
 
   /// Returns the flags from the command line, in order.

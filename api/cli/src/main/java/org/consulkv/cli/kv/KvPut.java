@@ -74,7 +74,8 @@ public final class KvPut extends ClientCommand {
     }
     if (arguments.size() > 2) {
       terminal.error("Error! Too many arguments (expected 1 or 2, got " + arguments.size() + ")");
-      if (!hasMisplacedOptions()) {
+      if (!hasMisplacedOptions()
+          && arguments.stream().noneMatch(it -> it.matches("--?[a-zA-Z].*"))) {
         terminal.hint("The arguments are KEY and VALUE. Put quotes around a value with spaces.");
       }
       return ExitCode.FAILED;
@@ -100,7 +101,9 @@ public final class KvPut extends ClientCommand {
       binding.advise(value, terminal);
       if (arguments.size() == 1 && key.matches("[^=]+=[^=].*")) {
         terminal.hint(
-            "The key's name includes the =, and its value is empty. Write KEY VALUE with a space.");
+            "The key's name includes the =, and its value is empty. Write KEY VALUE with a space,"
+                + " and remove this key with: consul kv delete "
+                + ShellWords.quote(key));
       } else if (arguments.size() == 2 && namesFile(arguments.get(1))) {
         terminal.hint(
             "The value is the name of a file. To store its contents, write "
