@@ -10,6 +10,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.flag.FlagSet;
 
 /// `consul agent`: parses the flags that `keys.txt` declares, and starts the agent.
 public final class AgentCommand extends Command {
@@ -70,6 +71,14 @@ public final class AgentCommand extends Command {
   protected int run(List<String> arguments, Terminal terminal) {
     if (!arguments.isEmpty()) {
       return terminal.fail("==> Unexpected extra arguments: [" + String.join(" ", arguments) + "]");
+    }
+    for (FlagSet.Given given : flags.given()) {
+      if (given.flag().name().equals("config-file") && given.value().matches(".*[.](ya?ml|toml)")) {
+        terminal.hint(
+            "Only HCL and JSON are supported. Rewrite "
+                + given.value()
+                + " as a file that ends in .hcl or .json.");
+      }
     }
     List<AgentRuntime.Setting> settings =
         flags.given().stream()

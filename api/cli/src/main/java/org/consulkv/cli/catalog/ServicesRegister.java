@@ -97,7 +97,8 @@ public final class ServicesRegister extends ClientCommand {
       }
       if (JsonObject.textOf(service.find("Address")).matches("[^:]+:[0-9]+|.*://.*")) {
         terminal.hint(
-            "The address should be only a host. Register again, with the port in -port or port.");
+            "The address should be only a host. Register again, as in -address=10.0.0.5"
+                + " -port=8080.");
       }
     }
     return ExitCode.OK;

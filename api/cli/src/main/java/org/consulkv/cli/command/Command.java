@@ -108,7 +108,11 @@ public abstract class Command {
             ? runAndReport(rest, terminal)
             : ExitCode.FAILED;
     if (hasMisplacedOptions()) {
-      terminal.hint("Options come before arguments: " + correctedLine());
+      terminal.hint(
+          (describe().usage().endsWith("[options]")
+                  ? "Give everything as options: "
+                  : "Options come before arguments: ")
+              + correctedLine());
     }
     return status;
   }
@@ -130,6 +134,9 @@ public abstract class Command {
     surplusHints(arguments).forEach(terminal::hint);
     if (!hasMisplacedOptions()) {
       terminal.hint(describeSurplus());
+    }
+    if (!flags.given().isEmpty() && flags.given().getLast().flag().label().endsWith("=TEXT")) {
+      terminal.hint("Put quotes around a value with spaces.");
     }
     return false;
   }

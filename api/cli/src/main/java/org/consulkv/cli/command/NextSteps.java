@@ -60,6 +60,8 @@ final class NextSteps {
       Name it with -service=NAME.
       invalid ip address
       Give only an IP address. Ports have options of their own, such as -http-port.
+      Unknown token:
+      Put double quotes around text in HCL, as in policy = "write".
       Unknown log level
       The levels are trace, debug, info, warn and error.
       invalid config entry kind

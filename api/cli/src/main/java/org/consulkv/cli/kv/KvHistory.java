@@ -68,7 +68,9 @@ public final class KvHistory extends ClientCommand {
     }
     Response response = KvPair.orExplained(request.send());
     if (response.status() == KvPair.NOT_FOUND) {
-      return terminal.fail("Error! No history exists for: " + key);
+      terminal.error("Error! No history exists for: " + key);
+      KeyArgument.noteNeighbour(client, key, terminal);
+      return ExitCode.FAILED;
     }
     List<JsonObject> versions = JsonObject.objectsOf(response.json());
     if (format.printed(versions, terminal)) {
