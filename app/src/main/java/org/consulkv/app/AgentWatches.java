@@ -1,7 +1,8 @@
 package org.consulkv.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,12 +11,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.base.file.Pipes;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientConfig;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.watch.ChangeWatcher;
 import org.consulkv.cli.watch.HttpHandler;
-import org.consulkv.cli.watch.RetryDelay;
 import org.consulkv.cli.watch.ScriptHandler;
 import org.consulkv.cli.watch.WatchQuery;
 import org.consulkv.cli.watch.WatchSpec;
@@ -53,7 +56,9 @@ final class AgentWatches implements AutoCloseable {
   private static String token(WatchConfig watch) {
     try {
       String stored =
-          watch.tokenFile().isEmpty() ? "" : Files.readString(Path.of(watch.tokenFile())).strip();
+          watch.tokenFile().isEmpty()
+              ? ""
+              : new String(Pipes.read(Path.of(watch.tokenFile())), UTF_8).strip();
       return stored.isEmpty() ? watch.token() : stored;
     } catch (IOException e) {
       throw new AgentException(
@@ -112,6 +117,8 @@ final class AgentWatches implements AutoCloseable {
       } else {
         new Watcher(client, query, handler(watch), RetryDelay.REAL, LOG::warn).run();
       }
+    } catch (ClientError e) {
+      LOG.atError().addKeyValue("error", e.text()).log("invalid URL of a watch handler");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the agent is stopping or reloaded its watches
     }

@@ -2,12 +2,17 @@ package org.consulkv.app;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.consulkv.base.release.Release;
+import org.consulkv.base.text.RawText;
 import org.consulkv.cli.Cli;
+import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.environment.Version;
@@ -38,7 +43,24 @@ public final class Main {
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
     // System.exit would initialize the logging of the Java platform, which takes as long as the
     // rest of a command.
-    Runtime.getRuntime().halt(run(List.of(args)));
+    Runtime.getRuntime().halt(runExactly(args));
+  }
+
+  /// Java has replaced the bytes of arguments that are not UTF-8 by U+FFFD. Linux still has them.
+  private static int runExactly(String[] args) {
+    if (String.join("", args).indexOf(0xfffd) < 0) {
+      return run(List.of(args));
+    }
+    List<String> all;
+    try {
+      all = RawText.decodeAll(Files.readAllBytes(Path.of("/proc/self/cmdline")));
+    } catch (IOException _) {
+      System.err.println(
+          "Error: an argument is not valid UTF-8, or contains U+FFFD. This needs /proc; give the"
+              + " value in a file or on standard input.");
+      return ExitCode.FAILED;
+    }
+    return run(all.subList(all.size() - args.length, all.size()));
   }
 
   /// Java keeps the addresses of a host name for 30 s, and a failure for 10 s, whatever their TTL

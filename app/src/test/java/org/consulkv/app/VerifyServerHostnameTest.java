@@ -57,7 +57,7 @@ class VerifyServerHostnameTest {
               .client()
               .put("/v1/snapshot")
               .param("dc", "dc2")
-              .body(new ByteArrayInputStream(archive), archive.length)
+              .body(() -> new ByteArrayInputStream(archive), archive.length)
               .send()) {
         return restored.status();
       }

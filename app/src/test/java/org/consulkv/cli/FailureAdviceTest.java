@@ -96,7 +96,7 @@ class FailureAdviceTest {
   @ParameterizedTest
   @MethodSource("commands")
   void explainsARefusalUnderOverload(String command) throws InterruptedException {
-    agent.otherwise(429, "too many writes of this caller are waiting");
+    agent.on("*", 429, "too many writes of this caller are waiting", "Retry-After: 3600");
     assertThat(failure(command, agent.address()))
         .contains("too many writes", "exceeded its share or a limit");
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param <K> identifies an entry
 /// @param <C> a group of changes
 final class ChangeStream<K, C> implements Watch {
-  private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+  private static final Duration HEARTBEAT = Duration.ofSeconds(7);
   private static final Duration FAILOVER_HEARTBEAT = Duration.ofSeconds(5);
 
   private final Reads reads;

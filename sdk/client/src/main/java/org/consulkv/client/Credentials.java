@@ -41,10 +41,6 @@ final class Credentials {
     return token;
   }
 
-  boolean canChange() {
-    return file != null;
-  }
-
   /// Keeps the last token while the file is missing or empty, as it is during some replacements.
   synchronized String token() {
     try {

@@ -26,10 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Threading: the constructor reads the first result, and the task all others; any thread may read
 /// the state or save it.
 final class QueryWatch<T> implements Watch {
-  private static final Duration WAIT = Duration.ofSeconds(55);
-
-  /// An agent that hangs, and a new token, are noticed only after the wait.
-  private static final Duration SHORT_WAIT = Duration.ofSeconds(10);
+  /// An agent that hangs, a half-open connection and a new token are noticed only after the wait.
+  /// The JDK's client sends no keep-alive probes.
+  private static final Duration WAIT = Duration.ofSeconds(10);
 
   /// The return of a leader changes no index, so a blocking query would not notice it.
   private static final Duration STALE_INTERVAL = Duration.ofSeconds(1);
@@ -192,13 +191,9 @@ final class QueryWatch<T> implements Watch {
 
   /// Returns whether the agent knows a leader.
   private boolean queryCurrent() {
-    boolean isShort = transport.hasSeveralAgents() || transport.credentials().canChange();
+
     String query = reads.consistency().apply(target);
-    stale =
-        !acceptCurrent(
-            index == 0
-                ? transport.get(query)
-                : transport.await(query, index, isShort ? SHORT_WAIT : WAIT));
+    stale = !acceptCurrent(index == 0 ? transport.get(query) : transport.await(query, index, WAIT));
     if (stale) {
       reads.reportStale(target);
     }

@@ -270,7 +270,7 @@ class ConsulClientTest {
     assertThat(List.of(seen.take(), seen.take(), seen.take())).containsExactly(9L, 3L, 4L);
     assertThat(errors).hasSize(2);
     assertThat(List.copyOf(requests).subList(3, 6))
-        .containsExactly("GET /v1/kv/a?stale", "GET /v1/kv/a", "GET /v1/kv/a?index=3&wait=55000ms");
+        .containsExactly("GET /v1/kv/a?stale", "GET /v1/kv/a", "GET /v1/kv/a?index=3&wait=10000ms");
   }
 
   @Test

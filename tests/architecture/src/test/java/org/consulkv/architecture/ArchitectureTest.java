@@ -233,10 +233,14 @@ class ArchitectureTest {
 
   /// Java has no API for what these classes do. Speed is no reason to add one.
   @Test
-  void onlySignalsDatagramsAndInodesNeedNativeCalls() {
+  void onlySignalsDatagramsInodesAndDescriptorsNeedNativeCalls() {
+    onlyUsedBy(
+        "org\\.consulkv\\.base\\.process\\.CLibrary\\..*",
+        "checks\\.probe\\.command\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.\\w+"
+            + "|base\\.process\\.(CLibrary|NativeProcess)");
     onlyUsedBy(
         "(java\\.lang\\.foreign\\.Linker|sun\\.misc)\\..*|java\\.lang\\.(System|Runtime)\\.load(Library)?\\(.*",
-        "checks\\.probe\\.command\\.ProcessGroup|environment\\.process\\.IgnoredSignals|telemetry\\.unix\\.CLibrary");
+        "base\\.process\\.CLibrary");
   }
 
   @Test

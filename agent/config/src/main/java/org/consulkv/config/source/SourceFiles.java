@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.config.KeySchema;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.base.file.Pipes;
 import org.consulkv.hcl.HclParser;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
@@ -97,7 +98,7 @@ public final class SourceFiles {
       if (Files.size(file) > MAX_BYTES) {
         throw new ConfigException("config: " + file + " is larger than " + MAX_BYTES + " bytes");
       }
-      String text = new String(Files.readAllBytes(file), UTF_8);
+      String text = new String(Pipes.read(file), UTF_8);
       if (text.isBlank()) {
         return new Settings();
       }

@@ -1,15 +1,11 @@
 package org.consulkv.environment.process;
 
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.consulkv.environment.AgentException;
+import org.consulkv.base.process.CLibrary;
 
 /// Restores signals that this process inherited as ignored. A shell without job control starts
 /// background processes with SIGINT ignored, and the virtual machine then refuses to handle it. An
@@ -24,10 +20,9 @@ final class IgnoredSignals {
   ///
   /// @param numbers the operating system's signal numbers
   static void restore(List<Integer> numbers) {
-    List<Integer> ignored = numbers.stream().filter(number -> isIgnored(mask(), number)).toList();
-    if (!ignored.isEmpty()) {
-      restoreDefault(ignored);
-    }
+    numbers.stream()
+        .filter(IgnoredSignals::isIgnored)
+        .forEach(number -> CLibrary.call("signal", number, MemorySegment.NULL));
   }
 
   /// Whether this process ignores a signal.
@@ -48,22 +43,6 @@ final class IgnoredSignals {
           .orElse(0L);
     } catch (IOException _) {
       return 0; // not Linux
-    }
-  }
-
-  @SuppressWarnings("restricted") // signal(2) of the C library; there is no other way
-  private static void restoreDefault(List<Integer> numbers) {
-    Linker linker = Linker.nativeLinker();
-    MethodHandle signal =
-        linker.downcallHandle(
-            linker.defaultLookup().findOrThrow("signal"),
-            FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT, ValueLayout.ADDRESS));
-    try {
-      for (int number : numbers) {
-        MemorySegment _ = (MemorySegment) signal.invokeExact(number, MemorySegment.NULL);
-      }
-    } catch (Throwable e) {
-      throw new AgentException("cannot restore ignored signals: " + e, e);
     }
   }
 }

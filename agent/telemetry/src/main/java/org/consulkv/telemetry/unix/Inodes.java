@@ -10,6 +10,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
+import org.consulkv.base.process.CLibrary;
 
 /// The inodes of a file system. Both numbers are 0 if it has no limit.
 public record Inodes(long total, long free) {

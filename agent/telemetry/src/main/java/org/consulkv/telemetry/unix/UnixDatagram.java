@@ -13,6 +13,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import org.consulkv.base.process.CLibrary;
 
 /// Sends datagrams to Unix sockets.
 public final class UnixDatagram {

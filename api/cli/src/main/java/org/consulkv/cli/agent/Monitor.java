@@ -1,5 +1,6 @@
 package org.consulkv.cli.agent;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -7,9 +8,10 @@ import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptExitCode;
+import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.OutputClosed;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
@@ -54,7 +56,7 @@ public final class Monitor extends ClientCommand {
     if (isJson()) {
       request.param("logjson", "true");
     }
-    try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK);
+    try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK);
         Response response = request.sendOk()) {
       copy(response.body(), terminal);
     }
@@ -79,12 +81,14 @@ public final class Monitor extends ClientCommand {
     }
   }
 
-  /// A broken connection ends the stream like a regular end.
+  /// An agent that is killed ends the stream without its last chunk.
   private static int read(InputStream messages, byte[] buffer) {
     try {
       return messages.read(buffer, 0, buffer.length);
-    } catch (IOException e) {
+    } catch (EOFException _) {
       return -1;
+    } catch (IOException e) {
+      throw new CommandError("Lost the connection to the agent: " + e.getMessage());
     }
   }
 

@@ -90,6 +90,11 @@ public final class ServicesRun extends ClientCommand {
   }
 
   @Override
+  protected int textArguments() {
+    return 0;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul services run [options] -- PROGRAM [ARGUMENT...]",

@@ -1,11 +1,15 @@
 package org.consulkv.cli.client;
 
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP client for one agent. Opens a connection for each request.
@@ -27,6 +31,18 @@ public final class Client {
     this.timeout = timeout;
     this.config = config;
     this.target = AgentAddress.parse(config.address(), config.tls());
+  }
+
+  /// Returns a source of requests to a URL whose server is not an agent.
+  ///
+  /// @throws ClientError if the URL is malformed
+  public static Supplier<Request> requestsTo(String url, String method, boolean verifyTls) {
+    Redirect to = Redirect.parse(url);
+    var config =
+        new ClientConfig(
+            url, "", "", false, verifyTls, "", "", "", "", "", "", "", "", false, System.getenv());
+    return () ->
+        new Request(config, to.server(), null, new Usage(), method, to.location()).toOtherServer();
   }
 
   /// Creates a GET request. The flags `-stale` and `-datacenter` apply to it.
@@ -111,8 +127,30 @@ public final class Client {
     private volatile boolean any;
     private volatile boolean written;
     private volatile boolean filtered;
+    private volatile boolean noted;
+    private volatile @Nullable OutputStream notices;
     private volatile Consumer<RequestFailure> failureListener = _ -> {};
     private volatile Runnable thresholdListener = () -> {};
+
+    /// Makes requests wait and try again after status 429.
+    ///
+    /// @param notices receives one line, before the first wait
+    public void waitOutRefusals(OutputStream notices) {
+      this.notices = notices;
+    }
+
+    boolean waitsOutRefusals() {
+      return notices != null;
+    }
+
+    void noteWait() {
+      OutputStream out = notices;
+      if (out != null && !noted) {
+        noted = true;
+        new PrintStream(out, true, StandardCharsets.UTF_8)
+            .println("Note: a rate limit refuses requests (status 429); waiting and trying again");
+      }
+    }
 
     /// Sets the listener that learns of each failure before its [ClientError] is thrown.
     public void onFailure(Consumer<RequestFailure> listener) {
@@ -131,7 +169,7 @@ public final class Client {
 
     ClientError failed(RequestFailure failure) {
       failureListener.accept(failure);
-      return new ClientError(failure.message());
+      return new ClientError(failure.message(), failure.status() == 429);
     }
 
     void addWrite() {

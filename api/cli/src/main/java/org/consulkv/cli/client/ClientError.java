@@ -5,8 +5,20 @@ package org.consulkv.cli.client;
 public final class ClientError extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean refusal;
+
   public ClientError(String message) {
+    this(message, false);
+  }
+
+  ClientError(String message, boolean refusal) {
     super(message, null, false, false);
+    this.refusal = refusal;
+  }
+
+  /// Whether a limit has refused the request, with status 429.
+  public boolean isRefusal() {
+    return refusal;
   }
 
   /// The message, which is never null.

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import jdk.net.ExtendedSocketOptions;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.TunnelHandshake;
 import org.consulkv.base.text.HostPort;
@@ -25,13 +27,28 @@ import org.jspecify.annotations.Nullable;
 
 /// A connection to the agent.
 ///
+/// A peer can vanish without closing it, as when its machine loses power. A request with a timeout
+/// notices that by itself. Any other one starts TCP's keep-alive probes once it has waited for five
+/// seconds, which spares short commands the setup. They end the connection after 20 s of silence,
+/// or as soon as a machine that has restarted answers one. An agent that is only paused keeps its
+/// connections, because its kernel answers. TCP sends no probes while data is unacknowledged, so
+/// [#send] has a timeout.
+///
 /// Threading: confined to one thread, except [#close].
 final class Connection {
   private static final int CONNECT_MILLIS = 30_000;
+  private static final int PROBE_SECONDS = 5;
+  private static final int PROBES = 3;
+  private static final long SEND_SECONDS = 30;
 
   private final AutoCloseable socket;
   private final InputStream in;
   private final OutputStream out;
+
+  /// The connection below TLS, if this one has no timeout.
+  private @Nullable Connection plain;
+
+  private boolean probing;
 
   Connection(AutoCloseable socket, InputStream in, OutputStream out) {
     this.socket = socket;
@@ -57,7 +74,12 @@ final class Connection {
             ? UnixSocket.open(target.host())
             : of(proxy == null ? connect(target.hostPort()) : connect(proxy));
     if (timeout == null) {
-      return plain.negotiate(target, serverName, proxy, tls);
+      Connection connection = plain.negotiate(target, serverName, proxy, tls);
+      connection.plain = plain;
+      if (plain.socket instanceof Socket tcp) {
+        tcp.setSoTimeout(PROBE_SECONDS * 1000);
+      }
+      return connection;
     }
     var deadline = new RequestDeadline(timeout);
     deadline.start(plain);
@@ -82,17 +104,18 @@ final class Connection {
     }
     Socket top = tcp;
     try {
+      tcp.setSoTimeout(CONNECT_MILLIS);
       if (proxy != null) {
-        tcp.setSoTimeout(CONNECT_MILLIS);
         if (tls != null && proxy.protocol() == HttpProxy.Protocol.HTTPS) {
           top = tls.open(tcp, proxy.address().host(), proxy.address().port());
         }
         if (!proxy.forwards(target.tls())) {
           openTunnel(top, new TunnelHandshake(proxy, target.hostPort()));
         }
-        tcp.setSoTimeout(0);
       }
-      return of(tls != null && target.tls() ? tls.open(top, serverName, target.port()) : top);
+      top = tls != null && target.tls() ? tls.open(top, serverName, target.port()) : top;
+      tcp.setSoTimeout(0);
+      return of(top);
     } catch (IOException e) {
       tcp.close();
       throw e;
@@ -134,10 +157,54 @@ final class Connection {
     throw failure == null ? new IOException("no address") : failure;
   }
 
-  /// Has no effect on a Unix socket, whose peer cannot vanish unnoticed.
+  /// Starts the keep-alive probes, and limits the time of each read. Has no effect on a request
+  /// with a timeout, or on a Unix socket, whose peer cannot vanish unnoticed.
+  ///
+  /// @param timeout zero for no limit
   void setReadTimeout(Duration timeout) throws IOException {
-    if (socket instanceof Socket tcp) {
+    if (plain != null && plain.socket instanceof Socket tcp) {
+      tcp.setKeepAlive(true);
+      if (tcp.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+        tcp.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, PROBE_SECONDS);
+        tcp.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
+        tcp.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, PROBE_SECONDS);
+      }
       tcp.setSoTimeout((int) timeout.toMillis());
+      probing = true;
+    }
+  }
+
+  int read(byte[] into, int offset, int length) throws IOException {
+    try {
+      return in.read(into, offset, length);
+    } catch (SocketTimeoutException e) {
+      if (probing) {
+        throw e;
+      }
+      setReadTimeout(Duration.ZERO);
+      return in.read(into, offset, length);
+    }
+  }
+
+  /// Writes a part of a long body.
+  ///
+  /// @return false if the peer has closed the connection
+  /// @throws IOException if the peer does not accept it in time
+  boolean send(byte[] part, int length) throws IOException {
+    var deadline = new RequestDeadline(Duration.ofSeconds(SEND_SECONDS));
+    if (plain != null) {
+      deadline.start(plain);
+    }
+    try {
+      out.write(part, 0, length);
+      return true;
+    } catch (IOException e) {
+      if (deadline.hasExpired()) {
+        throw deadline.explain(e);
+      }
+      return false;
+    } finally {
+      deadline.cancel();
     }
   }
 

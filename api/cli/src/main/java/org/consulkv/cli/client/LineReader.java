@@ -2,7 +2,6 @@ package org.consulkv.cli.client;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /// A buffered reader for the lines of a response's head and the bytes of its body.
@@ -11,12 +10,12 @@ import java.nio.charset.StandardCharsets;
 final class LineReader {
   private static final int LONGEST_LINE = 64 * 1024;
 
-  private final InputStream in;
+  private final Connection in;
   private final byte[] buffer = new byte[16 * 1024];
   private int next;
   private int end;
 
-  LineReader(InputStream in) {
+  LineReader(Connection in) {
     this.in = in;
   }
 

@@ -1,6 +1,5 @@
 package org.consulkv.cli.client;
 
-import java.nio.charset.StandardCharsets;
 import org.consulkv.base.text.Ascii;
 
 /// Percent-encoding, compatible with Go's `net/url`.
@@ -24,6 +23,11 @@ public final class PercentEncoding {
     return encode(text, "-_.~$&+:=@", false);
   }
 
+  /// Encodes what may not appear in a path with a query, and keeps the escapes that it has.
+  static String target(String text) {
+    return encode(text, "-_.~$&+,/:;=@%?!'()*[]|{}^", false);
+  }
+
   /// Encodes a name or value of a query string. Spaces become `+`.
   public static String query(String text) {
     return encode(text, "-_.~", true);
@@ -33,7 +37,7 @@ public final class PercentEncoding {
     if (isPlain(text, plain)) {
       return text;
     }
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = Ascii.bytes(text);
     StringBuilder encoded = new StringBuilder(bytes.length + 16);
     for (byte b : bytes) {
       if (b > 0 && isPlain((char) b, plain)) {

@@ -2,13 +2,27 @@ package org.consulkv.cli.client;
 
 import org.consulkv.base.text.Ascii;
 
-/// The destination of a request after any number of redirects.
+/// The destination of a request: a URL, or where any number of redirects have led.
 ///
 /// @param location the path and query on that server
 record Redirect(AgentAddress server, String location) {
 
   static boolean isRedirect(int status) {
     return status == 301 || status == 302 || status == 303 || status == 307 || status == 308;
+  }
+
+  /// Parses a URL. Without a scheme, it is one of HTTP.
+  ///
+  /// @throws ClientError if it is malformed
+  static Redirect parse(String url) {
+    String reference = before(url, '#');
+    String origin = reference.replaceFirst("(?s)^((?:[^/?]*//)?[^/?]*).*", "$1");
+    String rest = PercentEncoding.target(reference.substring(origin.length()));
+    int schemeEnd = Math.max(0, origin.indexOf("://"));
+    return new Redirect(
+        AgentAddress.parse(
+            Ascii.lower(origin.substring(0, schemeEnd)) + origin.substring(schemeEnd), false),
+        rest.startsWith("/") ? rest : "/" + rest);
   }
 
   /// Resolves the header `Location` of a response from here.
@@ -27,15 +41,12 @@ record Redirect(AgentAddress server, String location) {
       String base = reference.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1);
       return new Redirect(server, reference.startsWith("/") ? reference : base + reference);
     }
-    String origin = reference.replaceFirst("^([^/]*//[^/?]*).*", "$1");
-    String rest = reference.substring(origin.length());
-    String lower = Ascii.lower(origin);
-    boolean allowed =
-        lower.startsWith("https://") || (lower.startsWith("http://") && !server.tls());
-    if (!allowed) {
-      throw new ClientError("refusing the redirect from " + server.scheme() + " to " + origin);
+    String lower = Ascii.lower(reference);
+    if (!lower.startsWith("https://") && !(lower.startsWith("http://") && !server.tls())) {
+      throw new ClientError(
+          "refusing the redirect from " + server.scheme() + " to " + before(reference, '?'));
     }
-    return new Redirect(AgentAddress.parse(lower, false), rest.startsWith("/") ? rest : "/" + rest);
+    return parse(reference);
   }
 
   /// The URL without its query, which may contain a secret.

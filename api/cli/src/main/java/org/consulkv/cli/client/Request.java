@@ -1,12 +1,13 @@
 package org.consulkv.cli.client;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.ProxySettings;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Request {
   private static final int COPY_BYTES = 64 * 1024;
   private static final int MAX_REDIRECTS = 10;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final long REFUSAL_WAIT_SECONDS = 60;
 
   private final ClientConfig config;
   private final AgentAddress target;
@@ -30,9 +33,10 @@ public final class Request {
   private final StringBuilder headers = new StringBuilder();
   private byte @Nullable [] body;
   private @Nullable Supplier<InputStream> stream;
-  private boolean isRepeatable = true;
+
   private long streamBytes;
   private boolean toAgent = true;
+  private @Nullable Duration refusalWait;
 
   Request(
       ClientConfig config,
@@ -79,14 +83,8 @@ public final class Request {
     return this;
   }
 
-  /// Sets a body that is read while it is sent.
-  public Request body(InputStream bytes, long length) {
-    isRepeatable = false;
-    return repeatableBody(() -> bytes, length);
-  }
-
-  /// Sets a body that is read while it is sent, and again after a redirect.
-  public Request repeatableBody(Supplier<InputStream> bytes, long length) {
+  /// Sets a body that is read while it is sent, and again if the request is repeated.
+  public Request body(Supplier<InputStream> bytes, long length) {
     stream = bytes;
     streamBytes = length;
     return this;
@@ -98,11 +96,51 @@ public final class Request {
     return this;
   }
 
+  /// Sets how long refusals with status 429 are waited out. The default is the client's timeout, or
+  /// else a minute.
+  public Request waitingAtMost(Duration limit) {
+    refusalWait = limit;
+    return this;
+  }
+
   /// Sends the request, follows redirects, and reads the status and headers of the response.
   /// Accepts any status, but no page that a proxy sends in place of the agent's response.
   ///
-  /// Another host receives neither the token nor the password.
+  /// Another host receives neither the token nor the password. A request of a command that a rate
+  /// limit has refused is [repeated][#waitingAtMost]: it had no effect, even if it is a write.
   public Response send() {
+    long startNanos = System.nanoTime();
+    Response response = follow();
+    while (isRefusal(response) && usage.waitsOutRefusals()) {
+      Duration pause = response.retryAfter();
+      Duration limit =
+          refusalWait != null
+              ? refusalWait
+              : Objects.requireNonNullElse(timeout, Duration.ofSeconds(REFUSAL_WAIT_SECONDS));
+      if (pause.compareTo(limit.minusNanos(System.nanoTime() - startNanos)) > 0) {
+        break;
+      }
+      response.close();
+      usage.noteWait();
+      try {
+        RetryDelay.REAL.pause(pause);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ClientError(describe() + ": interrupted");
+      }
+      response = follow();
+    }
+    return response;
+  }
+
+  /// The routes for health also use status 429 for their result, but without `Retry-After`.
+  private boolean isRefusal(Response response) {
+    return response.status() == TOO_MANY_REQUESTS
+        && (!response.header("Retry-After").isEmpty()
+            || !path.matches("/v1/(agent/health/.*|operator/autopilot/(health|state))"));
+  }
+
+  private Response follow() {
     Redirect at = new Redirect(target, target.prefix() + pathAndQuery());
     for (int redirects = 0; redirects < MAX_REDIRECTS; redirects++) {
       Response response = sendTo(at);
@@ -135,8 +173,8 @@ public final class Request {
   private boolean mayRepeat(int status, Redirect from, Redirect to) {
     // Other bodies have tokens, gossip keys, private keys, or the passwords of checks.
     boolean isData = path.matches("/v1/(kv|txn|session|event)(/.*)?");
-    boolean mayHoldSecret = !toAgent || path.startsWith("/v1/acl/") || (body != null && !isData);
-    if (!isRepeatable || (mayHoldSecret && !target.isSameHost(to.server()))) {
+    boolean mayHoldSecret = path.startsWith("/v1/acl/") || (body != null && !isData);
+    if (toAgent && (stream != null || (mayHoldSecret && !target.isSameHost(to.server())))) {
       return false;
     }
     return method.equals("GET")
@@ -190,7 +228,7 @@ public final class Request {
       connection =
           Connection.open(
               config, server, named ? config.tlsServerName() : server.host(), proxy, timeout);
-      write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection.out());
+      write(to, proxy != null && proxy.forwards(server.tls()) ? proxy : null, connection);
       return Response.read(connection, this);
     } catch (IOException e) {
       close(connection);
@@ -258,7 +296,7 @@ public final class Request {
   }
 
   /// @param forwarder the proxy that reads and forwards the request; null for none, or a tunnel
-  private void write(Redirect to, @Nullable HttpProxy forwarder, OutputStream out)
+  private void write(Redirect to, @Nullable HttpProxy forwarder, Connection connection)
       throws IOException {
     AgentAddress server = to.server();
     StringBuilder head = new StringBuilder(256);
@@ -276,17 +314,27 @@ public final class Request {
       long length = stream != null ? streamBytes : body == null ? 0 : body.length;
       head.append("Content-Length: ").append(length).append("\r\n");
     }
-    head.append(headers).append("\r\n");
+    head.append(target.isSameHost(server) ? headers : headersWithoutCredentials()).append("\r\n");
     byte[] headBytes = head.toString().getBytes(StandardCharsets.UTF_8);
     if (body != null && body.length < COPY_BYTES) {
       byte[] both = new byte[headBytes.length + body.length];
       System.arraycopy(headBytes, 0, both, 0, headBytes.length);
       System.arraycopy(body, 0, both, headBytes.length, body.length);
-      out.write(both);
+      connection.out().write(both);
       return;
     }
-    out.write(headBytes);
-    writeBody(out);
+    connection.out().write(headBytes);
+    if (stream != null) {
+      writeBody(stream.get(), connection);
+    } else if (body != null) {
+      writeBody(new ByteArrayInputStream(body), connection);
+    }
+  }
+
+  private String headersWithoutCredentials() {
+    return headers
+        .toString()
+        .replaceAll("(?im)^(Authorization|Cookie2?|X-Consul-Token):.*\r\n", "");
   }
 
   private void appendCredentials(StringBuilder head) {
@@ -303,15 +351,11 @@ public final class Request {
 
   /// The agent may refuse a large body and close the connection before it has read everything. Its
   /// response is still valid.
-  private void writeBody(OutputStream out) {
-    try {
-      if (body != null) {
-        out.write(body);
-      } else if (stream != null) {
-        stream.get().transferTo(out);
-      }
-    } catch (IOException e) {
-      // Reading the response reports the error.
+  private static void writeBody(InputStream source, Connection connection) throws IOException {
+    byte[] part = new byte[COPY_BYTES];
+    int length = source.read(part);
+    while (length >= 0 && connection.send(part, length)) {
+      length = source.read(part);
     }
   }
 

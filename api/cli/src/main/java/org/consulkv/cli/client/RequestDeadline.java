@@ -37,6 +37,10 @@ final class RequestDeadline {
         });
   }
 
+  boolean hasExpired() {
+    return expired;
+  }
+
   void cancel() {
     finished.countDown();
   }

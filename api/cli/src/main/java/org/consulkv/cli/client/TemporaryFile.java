@@ -5,12 +5,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.consulkv.base.file.FileErrors;
 
 /// Creates files for data that may be secret, and larger than the memory.
 public final class TemporaryFile {
   private TemporaryFile() {}
 
-  /// The system's directory for temporary files.
+  /// The directory for temporary files, which the launcher takes from TMPDIR.
   public static Path directory() {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
@@ -18,7 +19,15 @@ public final class TemporaryFile {
   /// Opens a new file that only this user can read. It is deleted when it is closed; where the
   /// system allows it, it is unlinked at once.
   public static FileChannel open() throws IOException {
-    return open(directory());
+    try {
+      return open(directory());
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot create a temporary file: "
+              + FileErrors.describe(e)
+              + "; set TMPDIR to a writable directory",
+          e);
+    }
   }
 
   /// As [#open()], in another directory.

@@ -52,6 +52,7 @@ public final class Advice {
   /// Also explains results that a health threshold has changed.
   public static void install(Client client, Options options, Terminal terminal) {
     var advice = new Advice(client, options);
+    client.usage().waitOutRefusals(terminal.err());
     client
         .usage()
         .onFailure(failure -> terminal.hintAfter(failure.message(), () -> advice.on(failure)));

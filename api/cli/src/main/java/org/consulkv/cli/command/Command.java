@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.RawText;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagSet;
@@ -101,6 +103,16 @@ public abstract class Command {
       terminal.error(shortHelp());
       suggestFlags(e, terminal);
       return onInvalidFlags(e, terminal);
+    }
+    for (int i = 0; i < arguments.size() - Math.max(0, rest.size() - textArguments()); i++) {
+      if (!Ascii.isAscii(arguments.get(i)) && !RawText.isUtf8(arguments.get(i))) {
+        return terminal.fail(
+            "Error: argument "
+                + (i + 1)
+                + " of \""
+                + name()
+                + "\" is not valid UTF-8. Convert it, or give a file as /dev/stdin.");
+      }
     }
     correctedOrder = OptionOrder.corrected(flags, arguments, ownArguments());
     int status =
@@ -231,6 +243,12 @@ public abstract class Command {
     } catch (CommandError e) {
       return terminal.fail(e.text());
     }
+  }
+
+  /// The number of arguments that must be UTF-8, as all flags must. The command passes further ones
+  /// on as [bytes][RawText].
+  protected int textArguments() {
+    return Integer.MAX_VALUE;
   }
 
   /// The number of arguments after which options belong to a program that the command runs.

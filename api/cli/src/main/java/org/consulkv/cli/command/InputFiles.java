@@ -3,8 +3,14 @@ package org.consulkv.cli.command;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
+import org.consulkv.base.file.FileErrors;
+import org.consulkv.base.text.Ascii;
+import org.consulkv.base.text.RawText;
+import org.consulkv.cli.client.PercentEncoding;
 
 /// Reads input from files, arguments and standard input. Errors have Consul's wording.
 public final class InputFiles {
@@ -14,6 +20,14 @@ public final class InputFiles {
   ///
   /// @throws IOException with a message from [#openError]
   public static byte[] read(String path) throws IOException {
+    if (!RawText.isUtf8(path)) { // only a URI can give such a name to Java
+      String absolute = path.startsWith("/") ? path : "/proc/self/cwd/" + path;
+      try {
+        return Files.readAllBytes(Path.of(URI.create("file://" + PercentEncoding.path(absolute))));
+      } catch (IOException e) {
+        throw new IOException(FileErrors.describe(e), e);
+      }
+    }
     try (InputStream file = new FileInputStream(path)) {
       return file.readAllBytes();
     } catch (IOException e) {
@@ -32,7 +46,7 @@ public final class InputFiles {
       throw new CommandError("Error! Failed to read file: " + e.getMessage());
     }
     if (!argument.equals("-")) {
-      return argument.getBytes(StandardCharsets.UTF_8);
+      return Ascii.bytes(argument);
     }
     try {
       return terminal.in().readAllBytes();

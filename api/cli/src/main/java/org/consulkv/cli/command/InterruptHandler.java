@@ -14,6 +14,7 @@ public final class InterruptHandler implements AutoCloseable {
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
   private final CountDownLatch done = new CountDownLatch(1);
   private volatile int status = ExitCode.FAILED;
+  private volatile Runnable action = () -> {};
   private final Thread hook = new Thread(this::interrupt, "interrupt");
 
   private InterruptHandler(Duration timeout) {
@@ -25,6 +26,18 @@ public final class InterruptHandler implements AutoCloseable {
     InterruptHandler handler = new InterruptHandler(timeout);
     Runtime.getRuntime().addShutdownHook(handler.hook);
     return handler;
+  }
+
+  /// For a command that only an interrupt ends: the process then ends at once, with this status.
+  public static InterruptHandler exitsWith(int status) {
+    InterruptHandler handler = watch(Duration.ZERO);
+    handler.exitWith(status);
+    return handler;
+  }
+
+  /// Runs an action after an interrupt. The timeout starts when it has returned.
+  public void onInterrupt(Runnable action) {
+    this.action = action;
   }
 
   /// Completes when the process is interrupted.
@@ -39,6 +52,7 @@ public final class InterruptHandler implements AutoCloseable {
 
   private void interrupt() {
     interrupted.complete(null);
+    action.run();
     try {
       boolean _ = done.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {

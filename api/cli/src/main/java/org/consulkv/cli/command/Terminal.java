@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.consulkv.base.text.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /// Environment variables, standard input and the two outputs of a command. Commands use it instead
@@ -128,7 +129,7 @@ public final class Terminal {
 
   /// Prints a line on standard output.
   public void print(String line) {
-    write(out, line.getBytes(StandardCharsets.UTF_8));
+    write(out, Ascii.bytes(line));
   }
 
   /// Prints bytes unchanged, and a line break, on standard output.
@@ -138,7 +139,7 @@ public final class Terminal {
 
   /// Prints a line on standard error.
   public void error(String line) {
-    write(err, line.getBytes(StandardCharsets.UTF_8));
+    write(err, Ascii.bytes(line));
     for (Supplier<List<String>> due : hints.take(line)) {
       due.get().forEach(this::hint);
     }

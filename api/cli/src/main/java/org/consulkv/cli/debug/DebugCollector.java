@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
-import org.consulkv.cli.watch.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Requests diagnostic data from an agent, and writes each response to a file.

@@ -1,8 +1,8 @@
 package org.consulkv.cli.event;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.consulkv.base.text.Ascii;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
@@ -28,6 +28,11 @@ public final class Event extends ClientCommand {
 
   public Event() {
     super(RequestScope.AGENT);
+  }
+
+  @Override
+  protected int textArguments() {
+    return 0;
   }
 
   @Override
@@ -69,7 +74,7 @@ public final class Event extends ClientCommand {
       }
     }
     if (!arguments.isEmpty()) {
-      request.body(arguments.get(0).getBytes(StandardCharsets.UTF_8));
+      request.body(Ascii.bytes(arguments.get(0)));
     }
     Object fired = request.sendOk().json();
     terminal.print("Event ID: " + (fired instanceof JsonObject event ? event.text("ID") : ""));

@@ -11,6 +11,7 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandHelp;
@@ -21,7 +22,6 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
-import org.consulkv.cli.watch.RetryDelay;
 
 /// `consul health`.
 public final class Health extends ClientCommand {

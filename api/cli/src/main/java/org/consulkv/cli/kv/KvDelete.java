@@ -29,6 +29,11 @@ public final class KvDelete extends ClientCommand {
   }
 
   @Override
+  protected int textArguments() {
+    return 0;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv delete [options] [KEY]",

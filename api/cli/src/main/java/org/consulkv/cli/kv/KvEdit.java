@@ -141,7 +141,9 @@ public final class KvEdit extends ClientCommand {
   private static void edit(String editor, Path file, InterruptHandler interrupt, Terminal terminal)
       throws IOException {
     List<String> command = List.of("/bin/sh", "-c", editor + " \"$@\"", "editor", file.toString());
-    Process process = ChildProcesses.builder(command, terminal.environment()).inheritIO().start();
+    Process process =
+        ChildProcesses.startAttached(
+            ChildProcesses.builder(command, terminal.environment()).inheritIO());
     var _ = CompletableFuture.anyOf(process.onExit(), interrupt.interrupted()).join();
     if (interrupt.interrupted().isDone()) {
       process.descendants().forEach(ProcessHandle::destroy);

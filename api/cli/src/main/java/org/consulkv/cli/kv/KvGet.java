@@ -58,6 +58,11 @@ public final class KvGet extends ClientCommand {
   }
 
   @Override
+  protected int textArguments() {
+    return 0;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv get [options] [KEY]",

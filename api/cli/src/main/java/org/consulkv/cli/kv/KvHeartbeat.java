@@ -8,7 +8,7 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptExitCode;
+import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -63,7 +63,7 @@ public final class KvHeartbeat extends ClientCommand {
     terminal.print("Success! Heartbeat sent for: " + key);
     if (every.isSet()) {
       Runnable heartbeat = () -> request(client.withTimeout(TIMEOUT), key).sendOk().close();
-      try (var _ = InterruptExitCode.exitsWith(ExitCode.OK);
+      try (var _ = InterruptHandler.exitsWith(ExitCode.OK);
           var presence = new Presence(heartbeat, () -> request(client, key), interval, terminal)) {
         presence.run();
       }

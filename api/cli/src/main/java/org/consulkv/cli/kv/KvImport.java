@@ -9,6 +9,7 @@ import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.ShellWords;
@@ -65,7 +66,7 @@ public final class KvImport extends ClientCommand {
     refuseSecondArgument(arguments);
     var bindings = new ImportedBindings(client, foreignChecks.text());
     try (Progress progress = terminal.progress();
-        ImportData data = ImportData.of(arguments.get(0), terminal, progress)) {
+        InputData data = InputData.of(arguments.get(0), terminal, progress)) {
       if (data.size() == 0) {
         return terminal.fail("Error! Missing DATA argument");
       }

@@ -44,6 +44,11 @@ public final class KvPut extends ClientCommand {
   }
 
   @Override
+  protected int textArguments() {
+    return 0;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv put [options] KEY [DATA]",

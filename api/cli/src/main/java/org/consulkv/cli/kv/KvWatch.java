@@ -12,11 +12,12 @@ import java.util.UUID;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptExitCode;
+import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -24,7 +25,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 import org.consulkv.cli.watch.ChangeWatcher;
-import org.consulkv.cli.watch.RetryDelay;
 import org.consulkv.cli.watch.WatchQuery;
 import org.consulkv.cli.watch.WatchResult;
 import org.consulkv.cli.watch.WatchSpec;
@@ -104,7 +104,7 @@ public final class KvWatch extends ClientCommand {
           }
           return true;
         };
-    try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK)) {
+    try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK)) {
       new ChangeWatcher(
               client,
               WatchQuery.of(spec),

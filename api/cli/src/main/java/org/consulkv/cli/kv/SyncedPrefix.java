@@ -11,6 +11,7 @@ import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -116,21 +117,22 @@ record SyncedPrefix(
     for (int i = 0; i <= names.size(); i++) {
       length += part(plan, names, i).length;
     }
-    var parts =
-        new Enumeration<InputStream>() {
-          private int next;
+    Supplier<Enumeration<InputStream>> parts =
+        () ->
+            new Enumeration<>() {
+              private int next;
 
-          @Override
-          public boolean hasMoreElements() {
-            return next <= names.size();
-          }
+              @Override
+              public boolean hasMoreElements() {
+                return next <= names.size();
+              }
 
-          @Override
-          public InputStream nextElement() {
-            return new ByteArrayInputStream(part(plan, names, next++));
-          }
-        };
-    return request.body(new SequenceInputStream(parts), length);
+              @Override
+              public InputStream nextElement() {
+                return new ByteArrayInputStream(part(plan, names, next++));
+              }
+            };
+    return request.body(() -> new SequenceInputStream(parts.get()), length);
   }
 
   /// Returns the JSON of one written key or, after the last one, of the deletions.

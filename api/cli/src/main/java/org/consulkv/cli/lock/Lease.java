@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.process.ChildProcess;
 
 /// The time for which no other client can start to use a lock. A session can end at any moment
@@ -34,13 +36,24 @@ final class Lease {
     return lockDelay;
   }
 
-  /// Reads the lock, and extends the lease if it is held.
+  /// Reads the lock, and extends the lease if it is held. If a rate limit refuses the read, which
+  /// another program with the same token can cause, it asks only for the key's holder.
   ///
   /// @param wait the longest time to wait for a change
   /// @return whether the lock is held
-  boolean confirm(LockContender contender, Duration wait) {
+  boolean confirm(LockContender contender, Duration wait) throws InterruptedException {
     long sentNanos = System.nanoTime();
-    boolean held = contender.isStillHeld(wait);
+    boolean held;
+    try {
+      held = contender.isStillHeld(wait);
+    } catch (ClientError e) {
+      if (!e.isRefusal()) {
+        throw e;
+      }
+      RetryDelay.REAL.pause(wait);
+      sentNanos = System.nanoTime();
+      held = contender.holdsKey();
+    }
     if (held) {
       confirmedNanos = sentNanos;
     }

@@ -53,6 +53,11 @@ public final class Lock extends ClientCommand {
   }
 
   @Override
+  protected int textArguments() {
+    return 1;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul lock [options] PREFIX PROGRAM [ARGUMENT...]",

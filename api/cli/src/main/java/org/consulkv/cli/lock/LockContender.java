@@ -18,6 +18,9 @@ interface LockContender {
   /// @return whether the lock is still held
   boolean isStillHeld(Duration wait);
 
+  /// Whether the session still holds its key. It asks in a way that no limit of the token refuses.
+  boolean holdsKey();
+
   /// Releases the lock.
   void release();
 

@@ -8,6 +8,8 @@ import java.time.Duration;
 final class LockDeadline {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(15);
 
+  private static final Duration LONGEST_REFUSAL = Duration.ofMinutes(10);
+
   private final long startNanos = System.nanoTime();
   private final Duration limit;
 
@@ -28,6 +30,11 @@ final class LockDeadline {
     }
     Duration left = limit.minus(elapsed());
     return left.compareTo(most) < 0 ? left : most;
+  }
+
+  /// Returns how long the next request may wait while a rate limit refuses it.
+  Duration refusalWait() {
+    return limit.isPositive() ? limit.minus(elapsed()) : LONGEST_REFUSAL;
   }
 
   Duration longestWait() {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
@@ -15,16 +16,30 @@ import org.consulkv.cli.json.JsonWriter;
 /// The requests that locks consist of. Reads are consistent, so that the answer of a former leader
 /// is never used.
 ///
-/// Threading: immutable, so thread-safe.
+/// Threading: thread-safe.
 final class LockRequests {
   /// The time for an answer, in addition to the wait of a blocking query. It exceeds the time for
   /// which an agent holds a request during an election.
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Client client;
+  private volatile Supplier<Duration> refusalWait = () -> TIMEOUT;
 
   LockRequests(Client client) {
     this.client = client.withTimeout(TIMEOUT);
+  }
+
+  /// Sets how long each further request waits while a rate limit refuses it.
+  void waitOutRefusals(Supplier<Duration> limit) {
+    refusalWait = limit;
+  }
+
+  private Response send(Request request) {
+    return request.waitingAtMost(refusalWait.get()).send();
+  }
+
+  private Response sendOk(Request request) {
+    return request.waitingAtMost(refusalWait.get()).sendOk();
   }
 
   /// The fields of a key that locks need.
@@ -62,13 +77,13 @@ final class LockRequests {
     return client.withTimeout(TIMEOUT.plus(wait)).get("/v1/kv/" + PercentEncoding.key(key));
   }
 
-  private static ReadResult found(Request request, long index, Duration wait) {
+  private ReadResult found(Request request, long index, Duration wait) {
     request.param("consistent", "");
     if (index > 0 && wait.isPositive()) {
       request.param("index", Long.toUnsignedString(index));
       request.param("wait", Math.max(1, wait.toMillis()) + "ms");
     }
-    Response response = request.send();
+    Response response = send(request);
     if (response.status() != 200 && response.status() != 404) {
       throw response.unexpected();
     }
@@ -88,6 +103,20 @@ final class LockRequests {
       response.close();
     }
     return new ReadResult(pairs, answered < index ? 0 : answered);
+  }
+
+  /// Whether a session holds a key. Unlike a read, this request passes the limit of its token.
+  boolean isHeldBy(String key, String session) {
+    var check =
+        new JsonObject().put("Verb", "check-session").put("Key", key).put("Session", session);
+    String body = JsonWriter.compact(List.of(new JsonObject().put("KV", check)));
+    Request request = client.put("/v1/txn").param("consistent", "");
+    Response response = send(request.body(body.getBytes(StandardCharsets.UTF_8)));
+    if (response.status() != 200 && response.status() != 409) {
+      throw response.unexpected();
+    }
+    response.close();
+    return response.status() == 200;
   }
 
   /// Writes a key and locks it for a session.
@@ -112,7 +141,7 @@ final class LockRequests {
   }
 
   void delete(String key) {
-    client.delete("/v1/kv/" + PercentEncoding.key(key)).sendOk().close();
+    sendOk(client.delete("/v1/kv/" + PercentEncoding.key(key))).close();
   }
 
   private Request write(String key, String flags, String value) {
@@ -122,8 +151,8 @@ final class LockRequests {
         .body(value.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static boolean isTrue(Request request) {
-    return request.sendOk().text().strip().equals("true");
+  private boolean isTrue(Request request) {
+    return sendOk(request).text().strip().equals("true");
   }
 
   /// @param behavior what happens to the session's keys when it ends: `release` or `delete`
@@ -137,7 +166,7 @@ final class LockRequests {
             .put("Behavior", behavior);
     String body = JsonWriter.compact(session);
     Response response =
-        client.put("/v1/session/create").body(body.getBytes(StandardCharsets.UTF_8)).sendOk();
+        sendOk(client.put("/v1/session/create").body(body.getBytes(StandardCharsets.UTF_8)));
     if (response.json() instanceof JsonObject created && !created.text("ID").isEmpty()) {
       return created.text("ID");
     }
@@ -146,7 +175,8 @@ final class LockRequests {
 
   /// @return false if the session no longer exists
   boolean renewSession(String session) {
-    Response response = client.put("/v1/session/renew/" + session).send();
+    Response response =
+        client.put("/v1/session/renew/" + session).waitingAtMost(Duration.ZERO).send();
     if (response.status() != 200 && response.status() != 404) {
       throw response.unexpected();
     }

@@ -10,11 +10,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.process.ChildProcess;
-import org.consulkv.cli.watch.RetryDelay;
 
 /// Acquires a lock, runs the program, and releases the lock.
 ///
@@ -45,6 +45,7 @@ final class LockRun {
   private static final int CHILD_FAILED = 2;
   private static final Duration WATCH = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration RELEASE_WAIT = Duration.ofMillis(2500);
 
   private final Plan plan;
   private final LockRequests kv;
@@ -77,6 +78,7 @@ final class LockRun {
   private int run(InterruptHandler interruptHandler) throws InterruptedException {
     logVerbose("Attempting lock acquisition");
     LockSession session;
+    kv.waitOutRefusals(new LockDeadline(plan.tryFor())::refusalWait);
     try {
       // The key of a mutex stays; the key of a semaphore's contender is deleted.
       String behavior = plan.limit() == 1 ? "release" : "delete";
@@ -134,8 +136,9 @@ final class LockRun {
     }
   }
 
-  /// Starts the lease.
-  private boolean confirm(LockContender contender) {
+  /// Starts the lease, which leaves no time to wait for a rate limit.
+  private boolean confirm(LockContender contender) throws InterruptedException {
+    kv.waitOutRefusals(() -> Duration.ZERO);
     if (!lease.confirm(contender, Duration.ZERO) || lease.isEnding()) {
       throw new ClientError("the lock was lost before the program could start");
     }
@@ -189,7 +192,8 @@ final class LockRun {
     return childFailed ? CHILD_FAILED : ExitCode.OK;
   }
 
-  /// Watches the lock until it is lost, or until too many requests in a row have failed.
+  /// Watches the lock until it is lost, or until too many requests in a row have failed. A refusal
+  /// is no failure; if refusals last, the lease ends.
   private void monitor(LockContender contender) {
     long failures = 0;
     boolean held = true;
@@ -198,8 +202,10 @@ final class LockRun {
         held = lease.confirm(contender, WATCH);
         failures = 0;
       } catch (ClientError e) {
-        failures++;
+        failures += e.isRefusal() ? 0 : 1;
         held = failures <= plan.retries() && sleepBeforeRetry();
+      } catch (InterruptedException _) {
+        held = false;
       }
     }
     lost.complete(null);
@@ -217,19 +223,33 @@ final class LockRun {
   /// @return false if the lock was held but could not be released
   private boolean releaseIfHeld(boolean held, LockContender contender, LockSession session) {
     boolean wasLost = lost.isDone();
+    kv.waitOutRefusals(() -> RELEASE_WAIT);
     try {
       if (held) {
         logVerbose(wasLost ? "Child terminated" : "Child terminated, releasing lock");
-        contender.release();
+        unlessRefused(contender::release);
       }
       session.close();
       if (held) {
-        logVerbose(contender.cleanUp() ? "Cleanup succeeded" : "Cleanup aborted, lock in use");
+        unlessRefused(() ->
+            logVerbose(contender.cleanUp() ? "Cleanup succeeded" : "Cleanup aborted, lock in use"));
       }
       return true;
     } catch (ClientError e) {
       terminal.error("Lock release failed: " + e.text());
       return wasLost;
+    }
+  }
+
+  /// Runs a step that is not essential, because the end of the session frees the lock too.
+  private void unlessRefused(Runnable step) {
+    try {
+      step.run();
+    } catch (ClientError e) {
+      if (!e.isRefusal()) {
+        throw e;
+      }
+      terminal.error("Warning: lock cleanup skipped: " + e.text());
     }
   }
 

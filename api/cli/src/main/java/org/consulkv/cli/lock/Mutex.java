@@ -2,7 +2,7 @@ package org.consulkv.cli.lock;
 
 import java.time.Duration;
 import org.consulkv.cli.client.ClientError;
-import org.consulkv.cli.watch.RetryDelay;
+import org.consulkv.cli.client.RetryDelay;
 
 /// A key that one session can hold at a time. The protocol and the flags of the key are the same as
 /// in Consul's other clients.
@@ -67,6 +67,11 @@ final class Mutex implements LockContender {
   @Override
   public boolean isStillHeld(Duration wait) {
     return read(wait).session().equals(session);
+  }
+
+  @Override
+  public boolean holdsKey() {
+    return kv.isHeldBy(key, session);
   }
 
   @Override

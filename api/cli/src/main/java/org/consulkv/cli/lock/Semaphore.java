@@ -6,11 +6,11 @@ import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
-import org.consulkv.cli.watch.RetryDelay;
 
 /// A lock with several holders. The protocol is the same as in Consul's other clients: each
 /// contender holds a key of its own under the prefix, and the key `.lock` lists the contenders that
@@ -158,6 +158,11 @@ final class Semaphore implements LockContender {
   public boolean isStillHeld(Duration wait) {
     Holders current = read(wait);
     return current.holders().contains(session) && !current.lost().contains(session);
+  }
+
+  @Override
+  public boolean holdsKey() {
+    return kv.isHeldBy(contenderKey, session);
   }
 
   @Override

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.process.ChildProcesses;
-import org.consulkv.cli.watch.RetryDelay;
+import org.consulkv.cli.client.RetryDelay;
 
 /// A program that a command runs and supervises, with all processes that it starts.
 ///
@@ -22,7 +22,7 @@ import org.consulkv.cli.watch.RetryDelay;
 /// Those that have lost their parent are recognized by an environment variable that is unique to
 /// this run. That requires Linux; elsewhere only descendants are found.
 ///
-/// Threading: confined to the command's thread.
+/// Threading: one thread at a time may call [#terminate]; the other methods are thread-safe.
 public final class ChildProcess implements AutoCloseable {
   /// The time between SIGTERM and SIGKILL.
   public static final Duration GRACE = Duration.ofSeconds(5);
@@ -64,16 +64,16 @@ public final class ChildProcess implements AutoCloseable {
   /// @param environment the program's environment variables, to which the marker is added
   public static ChildProcess start(
       List<String> command, Map<String, String> environment, boolean passInput) throws IOException {
+    Redirect input = passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile());
+    return start(ChildProcesses.builder(command, environment).redirectInput(input));
+  }
+
+  /// @param builder has the command, its environment and its input
+  public static ChildProcess start(ProcessBuilder builder) throws IOException {
     // The name is unique rather than the value, so that nested commands do not replace it.
     String name =
         "CONSUL_RUN_" + ProcessHandle.current().pid() + Long.toHexString(System.nanoTime());
     String marker = name + "=1";
-    ProcessBuilder builder =
-        ChildProcesses.builder(command, environment)
-            .redirectInput(
-                passInput ? Redirect.INHERIT : Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectOutput(Redirect.INHERIT)
-            .redirectError(Redirect.INHERIT);
 
     builder.environment().put(name, "1");
     Process watchdog =
@@ -84,13 +84,19 @@ public final class ChildProcess implements AutoCloseable {
             .redirectError(Redirect.DISCARD)
             .start();
     try {
-      ChildProcess child = new ChildProcess(builder.start(), watchdog, marker);
+      ChildProcess child =
+          new ChildProcess(ChildProcesses.startAttached(builder), watchdog, marker);
       child.writeToWatchdog(Long.toString(child.pid()));
       return child;
     } catch (IOException e) {
       watchdog.destroyForcibly();
       throw e;
     }
+  }
+
+  /// The program's input, if that is a pipe.
+  public OutputStream input() {
+    return process.getOutputStream();
   }
 
   public long pid() {

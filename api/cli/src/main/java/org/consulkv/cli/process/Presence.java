@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.Terminal;
-import org.consulkv.cli.watch.RetryDelay;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a TTL check alive with heartbeats and a presence request, so that it becomes critical as

@@ -1,16 +1,16 @@
 package org.consulkv.cli.snapshot;
 
 import java.io.BufferedOutputStream;
-import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
+import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
@@ -42,13 +42,13 @@ public final class SnapshotDecode extends Command {
   protected int run(List<String> arguments, Terminal terminal) {
     String file = fileArgument(arguments);
     List<String> omitted = new ArrayList<>();
-    try {
+    try (InputData data = open(file, terminal)) {
       // The first pass verifies the file, so that nothing of a damaged one is printed.
-      JsonObject meta = read(file, state -> {});
+      JsonObject meta = SnapshotFile.read(data.rewind(), state -> {});
       terminal.print(
           JsonWriter.compact(new JsonObject().put("Data", meta).put("Type", "SnapshotHeader")));
       var out = new BufferedOutputStream(terminal.out());
-      var _ = read(file, state -> omitted.addAll(reader.print(state, out)));
+      var _ = SnapshotFile.read(data.rewind(), state -> omitted.addAll(reader.print(state, out)));
       out.flush();
     } catch (FileNotFoundException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
@@ -61,9 +61,9 @@ public final class SnapshotDecode extends Command {
     return ExitCode.OK;
   }
 
-  private static JsonObject read(String file, SnapshotFile.StateSink sink) throws IOException {
-    try (InputStream in = new FileInputStream(file)) {
-      return SnapshotFile.read(in, sink);
+  private static InputData open(String file, Terminal terminal) throws IOException {
+    try (Progress progress = terminal.progress()) {
+      return InputData.ofFile(file, progress);
     }
   }
 }

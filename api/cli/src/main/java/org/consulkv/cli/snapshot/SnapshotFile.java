@@ -2,7 +2,6 @@ package org.consulkv.cli.snapshot;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -72,9 +71,8 @@ public final class SnapshotFile {
 
   /// Whether the state has the format of HashiCorp Consul, which starts with a MessagePack map.
   /// Reads only the start of the file.
-  static boolean hasConsulFormat(String file) {
-    try (InputStream in = new FileInputStream(file);
-        InputStream tar = unzip(in)) {
+  static boolean hasConsulFormat(InputStream archive) {
+    try (InputStream tar = unzip(archive)) {
       for (Optional<Tar.Header> next = header(tar); next.isPresent(); next = header(tar)) {
         if (next.get().name().equals("state.bin")) {
           return (tar.read() & ~0x0f) == 0x80;

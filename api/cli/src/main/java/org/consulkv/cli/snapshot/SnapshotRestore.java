@@ -1,16 +1,17 @@
 package org.consulkv.cli.snapshot;
 
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
@@ -55,10 +56,10 @@ public final class SnapshotRestore extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String file = fileArgument(arguments);
     try (Progress progress = terminal.progress();
-        FileInputStream in = new FileInputStream(file)) {
-      boolean ofConsul = SnapshotFile.hasConsulFormat(file);
+        InputData data = InputData.ofFile(file, progress)) {
+      boolean ofConsul = SnapshotFile.hasConsulFormat(data.rewind());
       if (ofConsul || dryRun.isOn()) {
-        verify(file, ofConsul, terminal, progress);
+        verify(data, ofConsul, terminal, progress);
       }
       if (dryRun.isOn()) {
         terminal.print("Dry run: the snapshot is valid, nothing was changed");
@@ -68,9 +69,13 @@ public final class SnapshotRestore extends ClientCommand {
       if (force.isOn()) {
         request = request.param("force", "true");
       }
-      long bytes = in.getChannel().size();
-      InputStream upload = progress.reading("Uploading", in, bytes);
-      progress.then("Restoring");
+      long bytes = data.size();
+      Supplier<InputStream> upload =
+          () -> {
+            InputStream in = progress.reading("Uploading", data.rewind(), bytes);
+            progress.then("Restoring");
+            return in;
+          };
       request.body(upload, bytes).sendOk().close();
     } catch (IOException e) {
       return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
@@ -79,12 +84,12 @@ public final class SnapshotRestore extends ClientCommand {
     return ExitCode.OK;
   }
 
-  private void verify(String file, boolean ofConsul, Terminal terminal, Progress progress) {
+  private void verify(InputData data, boolean ofConsul, Terminal terminal, Progress progress) {
     List<ImportReport> reports = new ArrayList<>();
-    try (FileInputStream in = new FileInputStream(file)) {
+    try {
       var _ =
           SnapshotFile.read(
-              progress.reading("Verifying", in, in.getChannel().size()),
+              progress.reading("Verifying", data.rewind(), data.size()),
               state -> {
                 if (ofConsul) {
                   reports.add(reader.preview(state));

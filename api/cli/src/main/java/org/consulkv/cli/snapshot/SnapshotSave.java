@@ -1,21 +1,25 @@
 package org.consulkv.cli.snapshot;
 
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Consumer;
 import org.consulkv.base.file.DurableFiles;
 import org.consulkv.base.file.FileErrors;
+import org.consulkv.base.file.Pipes;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InputData;
 import org.consulkv.cli.command.Progress;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
@@ -69,22 +73,26 @@ public final class SnapshotSave extends ClientCommand {
     }
     Request request = client.get("/v1/snapshot");
     Path file = Path.of(name(given, client));
-    Path unverified = Path.of(given + ".unverified." + Long.toHexString(System.nanoTime()));
+    boolean toPipe = Pipes.isPipe(file);
+    String beside = toPipe ? TemporaryFile.directory() + "/consul-snapshot" : given;
+    Path unverified = Path.of(beside + ".unverified." + Long.toHexString(System.nanoTime()));
     try (Progress progress = terminal.progress();
         Response response =
             send(forConsul ? request.param("format", format.text()) : request, progress)) {
       write(progress.reading("Downloading", response.body(), Progress.UNKNOWN), unverified);
-      String index = verify(unverified, progress);
-      if (forConsul && !SnapshotFile.hasConsulFormat(unverified.toString())) {
-        return terminal.fail(
-            failure() + ": the server does not support -format=consul; upgrade it");
+      String index = verify(unverified, forConsul, progress);
+      if (toPipe) {
+        copy(unverified, file);
+      } else {
+        move(unverified, file);
       }
-      move(unverified, file);
       String omitted = response.header("X-Consul-Snapshot-Omitted");
       if (!omitted.isEmpty()) {
         terminal.error("Warning: the snapshot omits\n  " + omitted.replace(" | ", "\n  "));
       }
-      terminal.print("Saved and verified snapshot to index " + index);
+      // The pipe may be standard output.
+      Consumer<String> report = toPipe ? terminal::error : terminal::print;
+      report.accept("Saved and verified snapshot to index " + index);
       return ExitCode.OK;
     } finally {
       delete(unverified);
@@ -143,13 +151,25 @@ public final class SnapshotSave extends ClientCommand {
     }
   }
 
-  private static String verify(Path file, Progress progress) {
-    try (InputStream in = new FileInputStream(file.toFile())) {
+  private String verify(Path file, boolean forConsul, Progress progress) {
+    try (InputData data = InputData.ofFile(file.toString(), progress)) {
       JsonObject meta =
-          SnapshotFile.read(progress.reading("Verifying", in, Files.size(file)), state -> {});
+          SnapshotFile.read(progress.reading("Verifying", data.rewind(), data.size()), state -> {});
+      if (forConsul && !SnapshotFile.hasConsulFormat(data.rewind())) {
+        throw new CommandError(
+            failure() + ": the server does not support -format=consul; upgrade it");
+      }
       return meta.text("Index");
     } catch (IOException e) {
       throw new CommandError("Error verifying snapshot file: " + e.getMessage());
+    }
+  }
+
+  private static void copy(Path verified, Path pipe) {
+    try (OutputStream out = Files.newOutputStream(pipe, StandardOpenOption.APPEND)) {
+      Files.copy(verified, out);
+    } catch (IOException e) {
+      throw new CommandError("Error writing " + pipe + ": " + FileErrors.describe(e));
     }
   }
 

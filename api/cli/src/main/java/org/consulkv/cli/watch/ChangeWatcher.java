@@ -7,6 +7,7 @@ import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientConfig;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
@@ -16,9 +16,7 @@ import org.consulkv.cli.watch.Watcher.WatchHandler;
 ///
 /// Threading: confined to one thread.
 public final class HttpHandler implements WatchHandler {
-  private final Client client;
-  private final String method;
-  private final String path;
+  private final Supplier<Request> requests;
   private final Map<String, List<String>> headers;
   private final Duration timeout;
   private final Watcher.ErrorOutput errors;
@@ -34,28 +32,7 @@ public final class HttpHandler implements WatchHandler {
       boolean verifyTls,
       Duration timeout,
       Watcher.ErrorOutput errors) {
-    int slash = url.indexOf('/', Math.max(url.indexOf("://") + 3, 0));
-    String address = slash < 0 ? url : url.substring(0, slash);
-    this.client =
-        new Client(
-            new ClientConfig(
-                address,
-                "",
-                "",
-                false,
-                verifyTls,
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                "",
-                false,
-                System.getenv()));
-    this.method = method;
-    this.path = slash < 0 ? "/" : url.substring(slash);
+    this.requests = Client.requestsTo(url, method, verifyTls);
     this.headers = Map.copyOf(headers);
     this.timeout = timeout;
     this.errors = errors;
@@ -64,12 +41,11 @@ public final class HttpHandler implements WatchHandler {
   @Override
   public boolean handle(String cursor, WatchResult result) {
     Request request =
-        client
-            .request(method, path)
-            .toOtherServer()
+        requests
+            .get()
             .header("Content-Type", "application/json")
             .header("X-Consul-Index", cursor)
-            .repeatableBody(result::open, result.length());
+            .body(result::open, result.length());
     headers.forEach((name, values) -> values.forEach(text -> request.header(name, text)));
     AtomicBoolean accepted = new AtomicBoolean();
     Thread sender = Thread.startVirtualThread(() -> accepted.set(send(request)));

@@ -3,7 +3,6 @@ package org.consulkv.cli.watch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -12,35 +11,45 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.consulkv.base.process.ChildProcesses;
 import org.consulkv.base.thread.ThreadPool;
+import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.cli.process.ChildProcess;
 import org.consulkv.cli.watch.Watcher.WatchHandler;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a program for each change: the value is on its standard input as JSON, and the index in
 /// CONSUL_INDEX.
 ///
-/// Threading: confined to one thread.
+/// What a program leaves in the background outlives it, may write to its output, and does not delay
+/// the next change.
+///
+/// Threading: confined to one thread, except [#stop]. This object's lock guards `running` and
+/// `stopped`.
 public final class ScriptHandler implements WatchHandler {
   /// The number of bytes of a program's output that are kept.
   private static final int OUTPUT_BYTES = 4096;
+
+  /// Finds `cat` whatever the agent's PATH is.
+  private static final String RELAY = "PATH=$PATH:/bin:/usr/bin; exec cat";
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final List<String> command;
   private final Map<String, String> environment;
-  private final boolean endsOnFailure;
+
   private final Watcher.ErrorOutput errors;
   private final @Nullable Consumer<String> output;
   private boolean failed;
+  private @Nullable ChildProcess running;
+  private boolean stopped;
 
   private ScriptHandler(
       List<String> command,
       Map<String, String> environment,
-      boolean endsOnFailure,
       Watcher.ErrorOutput errors,
       @Nullable Consumer<String> output) {
     this.command = List.copyOf(command);
     this.environment = Map.copyOf(environment);
-    this.endsOnFailure = endsOnFailure;
+
     this.errors = errors;
     this.output = output;
   }
@@ -51,7 +60,7 @@ public final class ScriptHandler implements WatchHandler {
   /// @param environment the program's environment variables, to which CONSUL_INDEX is added
   public static ScriptHandler attached(
       List<String> command, Map<String, String> environment, Watcher.ErrorOutput errors) {
-    return new ScriptHandler(command, environment, true, errors, null);
+    return new ScriptHandler(command, environment, errors, null);
   }
 
   /// Returns the handler for an agent's configuration: if the program fails, an error is logged and
@@ -64,7 +73,7 @@ public final class ScriptHandler implements WatchHandler {
       Map<String, String> environment,
       Watcher.ErrorOutput errors,
       Consumer<String> output) {
-    return new ScriptHandler(command, environment, false, errors, output);
+    return new ScriptHandler(command, environment, errors, output);
   }
 
   /// Returns the command that passes a command line to the shell.
@@ -95,25 +104,27 @@ public final class ScriptHandler implements WatchHandler {
       return true;
     }
     errors.print("Error executing handler: " + problem);
-    return !endsOnFailure;
+    return output != null;
+  }
+
+  /// Terminates an [attached][#attached] program that is running, with its processes, and starts no
+  /// further one. Returns when they have ended.
+  public synchronized void stop() {
+    stopped = true;
+    try {
+      if (running != null) {
+        running.terminate(ChildProcess.GRACE);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private String run(String cursor, WatchResult input) {
     try {
       ProcessBuilder builder = ChildProcesses.builder(command, environment);
-      if (output == null) {
-        builder.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
-      } else {
-        builder.redirectErrorStream(true);
-      }
       builder.environment().put("CONSUL_INDEX", cursor);
-      Process process = start(builder);
-      CompletableFuture<Void> read = output == null ? null : collect(process, output);
-      feed(process, input);
-      int status = process.waitFor();
-      if (read != null) {
-        read.join();
-      }
+      int status = runWhenAdmitted(builder, input);
       return status == 0 ? "" : "exit status " + status;
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
@@ -124,10 +135,11 @@ public final class ScriptHandler implements WatchHandler {
   }
 
   /// Waits while there are too many processes, because a watch does not repeat a result.
-  private Process start(ProcessBuilder builder) throws IOException, InterruptedException {
+  private int runWhenAdmitted(ProcessBuilder builder, WatchResult input)
+      throws IOException, InterruptedException {
     for (boolean first = true; ; first = false) {
       try {
-        return ChildProcesses.start(builder);
+        return output == null ? runAttached(builder, input) : runDetached(builder, input, output);
       } catch (ChildProcesses.LimitException e) {
         if (first) {
           errors.print("Waiting to execute handler: " + e.getMessage());
@@ -137,7 +149,39 @@ public final class ScriptHandler implements WatchHandler {
     }
   }
 
-  private static CompletableFuture<Void> collect(Process process, Consumer<String> output) {
+  private int runAttached(ProcessBuilder builder, WatchResult input) throws IOException {
+    ChildProcess child;
+    synchronized (this) {
+      if (stopped) {
+        return 0;
+      }
+      child = ChildProcess.start(builder);
+      running = child;
+    }
+    try (child) {
+      feed(child.input(), input);
+      Process _ = child.ended().join();
+      synchronized (this) {
+        running = null;
+        return stopped ? 0 : child.exitStatus();
+      }
+    }
+  }
+
+  /// The output passes through `cat`, which lives as long as any process can write to it. Java
+  /// closes the pipe of a program as soon as that ends, so SIGPIPE would kill its background jobs.
+  private static int runDetached(ProcessBuilder builder, WatchResult input, Consumer<String> output)
+      throws IOException, InterruptedException {
+    List<Process> pipeline =
+        ChildProcesses.startPipeline(
+            builder.redirectErrorStream(true),
+            ChildProcesses.builder(List.of("/bin/sh", "-c", RELAY)));
+    collect(pipeline.getLast(), output);
+    feed(pipeline.getFirst().getOutputStream(), input);
+    return pipeline.getFirst().waitFor();
+  }
+
+  private static void collect(Process process, Consumer<String> output) {
     var start =
         new ByteArrayOutputStream() {
           @Override
@@ -145,33 +189,31 @@ public final class ScriptHandler implements WatchHandler {
             super.write(bytes, offset, Math.min(length, OUTPUT_BYTES - count));
           }
         };
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            boolean _ = ChildProcesses.readOutput(process, start);
-            output.accept(start.toString(StandardCharsets.UTF_8));
-          } catch (IOException | InterruptedException e) {
-            output.accept("(failed to read its output: " + e.getMessage() + ")");
-          }
-        },
-        Thread::startVirtualThread);
+    Thread.startVirtualThread(() -> {
+      try {
+        boolean _ = ChildProcesses.readOutput(process, start);
+        output.accept(start.toString(StandardCharsets.UTF_8));
+      } catch (IOException | InterruptedException e) {
+        output.accept("(failed to read its output: " + e.getMessage() + ")");
+      }
+    });
   }
 
   /// A program may end without reading its input, or never read it. Writing would then block the
   /// carrier of a virtual thread, so a platform thread does it, and ends when the pipe has taken
   /// the input.
-  private static void feed(Process process, WatchResult input) {
+  private static void feed(OutputStream program, WatchResult input) {
     ThreadPool thread = ThreadPool.of("watch-input", 1);
     try {
-      CompletableFuture.runAsync(() -> write(process, input), thread).join();
+      CompletableFuture.runAsync(() -> write(program, input), thread).join();
     } finally {
       thread.shutdown();
     }
   }
 
-  private static void write(Process process, WatchResult input) {
-    try (OutputStream in = process.getOutputStream()) {
-      input.open().transferTo(in);
+  private static void write(OutputStream program, WatchResult input) {
+    try (program) {
+      input.open().transferTo(program);
     } catch (IOException e) {
       // The program has closed its input.
     }

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RetryDelay;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.ExitCode;
-import org.consulkv.cli.command.InterruptExitCode;
+import org.consulkv.cli.command.InterruptHandler;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
@@ -63,6 +64,11 @@ public final class Watch extends ClientCommand {
   }
 
   @Override
+  protected int textArguments() {
+    return 0;
+  }
+
+  @Override
   public CommandHelp describe() {
     return new CommandHelp(
         "consul watch -type=TYPE [options] [PROGRAM [ARGUMENT...]]",
@@ -107,8 +113,11 @@ public final class Watch extends ClientCommand {
     refuseFlagsOfOtherTypes();
     checkExtensions(arguments);
     client.get("/v1/agent/self").sendOk().close();
-    try (InterruptExitCode _ = InterruptExitCode.exitsWith(ExitCode.OK)) {
+    try (var interrupt = InterruptHandler.exitsWith(ExitCode.OK)) {
       WatchHandler handler = handler(arguments, terminal);
+      if (handler instanceof ScriptHandler script) {
+        interrupt.onInterrupt(script::stop);
+      }
       WatchHandler warning = warningFirst(handler, client, terminal);
       if (changes.isOn()) {
         new ChangeWatcher(client, query, warning, RetryDelay.REAL, terminal::error).run();

@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.consulkv.base.digest.Sha256;
 import org.consulkv.base.file.FileThreads;
+import org.consulkv.cli.client.FileInput;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
@@ -160,30 +160,5 @@ public final class WatchResult extends OutputStream {
   @Override
   public void close() throws IOException {
     clear();
-  }
-
-  private static final class FileInput extends InputStream {
-    private final FileChannel file;
-    private long position;
-
-    FileInput(FileChannel file) {
-      this.file = file;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] single = new byte[1];
-      return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      // The JDK copies through a direct buffer of this size, and keeps it.
-      ByteBuffer into = ByteBuffer.wrap(bytes, offset, Math.min(length, 2 * MEMORY_BYTES));
-      var count = new AtomicInteger();
-      FileThreads.run(() -> count.set(file.read(into, position)));
-      position += Math.max(0, count.get());
-      return count.get();
-    }
   }
 }

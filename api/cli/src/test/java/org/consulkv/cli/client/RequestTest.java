@@ -3,7 +3,9 @@ package org.consulkv.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import org.consulkv.cli.CliRunner;
 import org.consulkv.cli.FakeAgent;
 import org.consulkv.testkit.tls.FakeProxy;
@@ -66,6 +68,59 @@ class RequestTest {
     Request request = new Client(ClientConfig.of(front.address())).put(path).body(new byte[] {'k'});
     assertThatThrownBy(request::send).hasMessageContaining("refusing to follow the redirect");
     assertThat(agent.requests()).isEmpty();
+  }
+
+  @Test
+  void repeatsAWriteThatARateLimitHasRefused() {
+    front.on("PUT /v1/kv/a", 429, "limited").on("PUT /v1/kv/a", 200, "true");
+    assertThat(shell.run("kv", "put", "a", "b")).isZero();
+    assertThat(front.requests()).containsExactly("PUT /v1/kv/a b", "PUT /v1/kv/a b");
+    assertThat(shell.err()).containsOnlyOnce("status 429");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"61", "999999999999999999", "Fri, 31 Dec 2100 23:59:59 GMT"})
+  void failsAtOnceIfTheRefusalLastsTooLong(String retryAfter) {
+    front.on("PUT /v1/kv/a", 429, "limited", "Retry-After: " + retryAfter);
+    assertThat(shell.run("kv", "put", "a", "b")).isEqualTo(1);
+    assertThat(front.requests()).hasSize(1);
+  }
+
+  @Test
+  void takesStatus429OfAHealthRouteAsItsResultUnlessItHasRetryAfter() {
+    String path = "/v1/agent/health/service/name/web";
+    front.on("GET " + path, 429, "limited", "Retry-After: 1").on("GET " + path, 429, "warning");
+    var client = new Client(ClientConfig.of(front.address()));
+    client.usage().waitOutRefusals(OutputStream.nullOutputStream());
+    assertThat(client.get(path).send().text()).isEqualTo("warning");
+    assertThat(front.requests()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "?id=1, /?id=1",
+    "?next=/a/b, /?next=/a/b",
+    "#part, /",
+    "/a b/é?c=%2F#d, /a%20b/%C3%A9?c=%2F"
+  })
+  void sendsToAnyUrl(String rest, String target) {
+    Client.requestsTo("HTTP://me:Pw@" + agent.address() + rest, "POST", true).get().send().close();
+    assertThat(agent.requests()).containsExactly("POST " + target);
+    assertThat(agent.lastHead()).contains("Authorization: Basic bWU6UHc=");
+  }
+
+  @Test
+  void aHandlerFollowsARedirectToAnotherHostWithoutItsCredentials() {
+    front.on("POST /?id=1", 307, "", "Location: " + otherHost + "?id=2");
+    Client.requestsTo("http://me:pw@" + front.address() + "?id=1", "POST", true)
+        .get()
+        .header("authorization", "Bearer secret")
+        .header("X-Consul-Index", "7")
+        .body(() -> new ByteArrayInputStream(new byte[] {'1'}), 1)
+        .send()
+        .close();
+    assertThat(agent.requests()).containsExactly("POST /?id=2 1");
+    assertThat(agent.lastHead()).contains("X-Consul-Index: 7").doesNotContain("uthorization");
   }
 
   @Test

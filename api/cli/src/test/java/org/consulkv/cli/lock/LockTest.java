@@ -39,6 +39,18 @@ class LockTest {
     agent.close();
   }
 
+  @Test
+  void stopsTheProgramIfEveryConfirmationIsRefusedUntilTheLeaseEnds() {
+    String held =
+        "[{\"Key\":\"job/.lock\",\"Flags\":" + FLAGS + ",\"Session\":\"s1\",\"ModifyIndex\":5}]";
+    agent.on(READ, 200, held, INDEX).on(WATCH, 429, "limited").otherwise(429, "limited");
+    agent.on(READ, 200, held, INDEX).on(READ, 429, "limited");
+
+    assertThat(shell.run("lock", "-monitor-retry=0", "job", "sleep 600")).isEqualTo(1);
+    assertThat(shell.err()).contains("did not confirm it in time");
+    assertThat(agent.requests()).anyMatch(request -> request.contains("check-session"));
+  }
+
   private static String heldBy(String session) {
     return "[{\"Key\":\"job/.lock\",\"Flags\":"
         + FLAGS

@@ -22,6 +22,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.TrustManagerFactorySpi;
+import org.consulkv.base.file.Pipes;
 import org.consulkv.base.tls.CertificateVerifier;
 
 /// Creates the key and trust managers for TLS from PEM files. Exceptions name the file;
@@ -147,7 +148,7 @@ public final class PemStores {
     if (Files.isDirectory(file)) {
       throw new IOException("read " + file + ": is a directory");
     }
-    return Files.readAllBytes(file);
+    return Pipes.read(file);
   }
 
   /// Returns the files of a directory without its subdirectories, which volumes of Kubernetes have.

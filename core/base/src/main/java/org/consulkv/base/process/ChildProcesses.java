@@ -3,21 +3,34 @@ package org.consulkv.base.process;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.consulkv.base.file.FileThreads;
+import org.consulkv.base.text.RawText;
 import org.consulkv.base.thread.ThreadLimit;
 
-/// Starts programs with the user's environment, and reads their output. The launcher replaces
-/// `LC_ALL`, because Java decodes arguments by the locale, and keeps the user's value in
-/// `CONSUL_LC_ALL`.
+/// Starts programs with what the user has given to this process, and reads their output.
+///
+/// The launcher and its shell change the environment before Java starts, and save the originals:
+///
+/// - `CONSUL_SAVED_NAME` is `=VALUE` for a variable that the launcher has replaced or removed, and
+///   empty if it was not set.
+/// - `CONSUL_SHELL_SAVED` has the variables that a shell may drop or assign, such as `app.mode`, in
+///   Base64 and in the format of `/proc/self/environ`.
+/// - The property `consul.descriptors` lists the descriptors above 2 that a command has inherited.
 ///
 /// Threading: thread-safe.
 public final class ChildProcesses {
+  private static final String SAVED = "CONSUL_SAVED_";
   private static final long MAX_POLL_MILLIS = 100;
 
   /// Reads of pipes whose program has ended. Each blocks a carrier of virtual threads for as long
@@ -39,15 +52,18 @@ public final class ChildProcesses {
   private ChildProcesses() {}
 
   public static ProcessBuilder builder(List<String> command) {
-    return withUsersLocale(new ProcessBuilder(command));
+    return builder(command, System.getenv());
   }
 
   /// @param environment replaces the environment of this process
   public static ProcessBuilder builder(List<String> command, Map<String, String> environment) {
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().clear();
-    builder.environment().putAll(environment);
-    return withUsersLocale(builder);
+    Map<String, String> wanted = ofUser(environment);
+    // An inherited variable keeps its bytes, which may not be UTF-8, unless it is set again.
+    Set<Map.Entry<String, String>> inherited = builder.environment().entrySet();
+    inherited.removeIf(variable -> !wanted.remove(variable.getKey(), variable.getValue()));
+    builder.environment().putAll(wanted);
+    return builder;
   }
 
   /// Starts a program, unless too few threads would be left for this process. Every program of an
@@ -55,11 +71,42 @@ public final class ChildProcesses {
   ///
   /// @throws LimitException if the [ThreadLimit] is near
   public static Process start(ProcessBuilder builder) throws IOException {
-    return ADMISSION.start(() -> {
-      var started = new AtomicReference<Process>();
-      FileThreads.run(() -> started.set(builder.start()));
-      return Objects.requireNonNull(started.get());
-    });
+    return startPipeline(builder).getFirst();
+  }
+
+  /// As [#start], for programs of which each reads the output of the one before.
+  public static List<Process> startPipeline(ProcessBuilder... builders) throws IOException {
+    if (!Stream.of(builders).allMatch(ChildProcesses::isText)) {
+      throw new IOException(
+          "an argument or environment variable of the program is not valid UTF-8; change it");
+    }
+    List<Process> started = new ArrayList<>();
+    Process _ =
+        ADMISSION.start(() -> {
+          FileThreads.run(() -> started.addAll(ProcessBuilder.startPipeline(List.of(builders))));
+          return started.getLast();
+        });
+    return started;
+  }
+
+  /// As [#start], for the program of a command. It writes to the outputs of this process, inherits
+  /// its further descriptors, and may have arguments that are [not UTF-8][RawText]. Only the last
+  /// two need native calls, which take a tenth of a second to prepare.
+  public static Process startAttached(ProcessBuilder builder) throws IOException {
+    List<Integer> descriptors =
+        Stream.of(System.getProperty("consul.descriptors", "").split(",", -1))
+            .filter(number -> !number.isEmpty())
+            .map(Integer::valueOf)
+            .toList();
+    return descriptors.isEmpty() && isText(builder)
+        ? start(builder.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT))
+        : ADMISSION.start(() -> NativeProcess.start(builder, descriptors));
+  }
+
+  private static boolean isText(ProcessBuilder builder) {
+    return builder.command().stream().allMatch(RawText::isUtf8)
+        && builder.environment().entrySet().stream()
+            .allMatch(variable -> RawText.isUtf8(variable.getKey() + variable.getValue()));
   }
 
   /// Copies the standard output of a program until the program has ended, and its descendants have
@@ -105,12 +152,22 @@ public final class ChildProcesses {
     return available > 0;
   }
 
-  private static ProcessBuilder withUsersLocale(ProcessBuilder builder) {
-    Map<String, String> environment = builder.environment();
-    String locale = environment.remove("CONSUL_LC_ALL");
-    if (locale != null) {
-      environment.compute("LC_ALL", (_, _) -> locale.isEmpty() ? null : locale);
+  private static Map<String, String> ofUser(Map<String, String> own) {
+    Map<String, String> user = new HashMap<>(own);
+    own.forEach((name, value) -> {
+      if (name.startsWith(SAVED)) {
+        user.remove(name);
+        user.compute(
+            name.substring(SAVED.length()), (_, _) -> value.isEmpty() ? null : value.substring(1));
+      }
+    });
+    String dropped = Objects.requireNonNullElse(user.remove("CONSUL_SHELL_SAVED"), "");
+    for (String variable : RawText.decodeAll(Base64.getMimeDecoder().decode(dropped))) {
+      int equals = variable.indexOf('=');
+      if (equals > 0) {
+        user.put(variable.substring(0, equals), variable.substring(equals + 1));
+      }
     }
-    return builder;
+    return user;
   }
 }

@@ -1,5 +1,7 @@
 package org.consulkv.base.text;
 
+import java.nio.charset.StandardCharsets;
+
 /// Changes and ignores the case of protocol words: headers, fields, keywords and UUIDs. Only the
 /// letters A to Z have a case here. For names, use [FoldedName].
 public final class Ascii {
@@ -51,5 +53,19 @@ public final class Ascii {
       }
     }
     return shifted == null ? word : new String(shifted);
+  }
+
+  public static boolean isAscii(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0x7f) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// As [RawText#encode], but loads that class only for other text than ASCII.
+  public static byte[] bytes(String text) {
+    return isAscii(text) ? text.getBytes(StandardCharsets.UTF_8) : RawText.encode(text);
   }
 }

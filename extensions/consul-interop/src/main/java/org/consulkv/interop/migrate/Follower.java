@@ -11,9 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FileInput;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.client.TemporaryFile;
 import org.consulkv.cli.command.CommandError;
@@ -141,10 +143,13 @@ final class Follower {
           progress
               .reading("Downloading", snapshot.body(), Progress.UNKNOWN)
               .transferTo(Channels.newOutputStream(file));
-      InputStream copy =
-          progress.reading("Uploading", Channels.newInputStream(file.position(0)), bytes);
-      progress.then("Restoring");
-      upload(copy, bytes);
+      upload(
+          () -> {
+            InputStream copy = progress.reading("Uploading", new FileInput(file), bytes);
+            progress.then("Restoring");
+            return copy;
+          },
+          bytes);
       snapshotIndex = snapshot.header("X-Consul-Index");
       String omitted = snapshot.header("X-Consul-Snapshot-Omitted");
       if (!omitted.isEmpty() && reported.add(omitted.replaceAll("\\d", ""))) {
@@ -164,7 +169,7 @@ final class Follower {
     return source.get("/v1/snapshot").param("format", "consul").sendOk();
   }
 
-  private void upload(InputStream snapshot, long bytes) {
+  private void upload(Supplier<InputStream> snapshot, long bytes) {
     selectToken();
     try (Response response =
         target

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consulkv.base.process.ChildProcesses;
@@ -20,6 +19,7 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.process.ChildProcess;
 
 /// `consul migrate switch`.
 final class MigrateSwitch extends ClientCommand {
@@ -185,15 +185,14 @@ final class MigrateSwitch extends ClientCommand {
             .inheritIO();
     builder.environment().put("CONSUL_SERVER_NAME", server.name());
     builder.environment().put("CONSUL_SERVER_ADDR", server.address());
-    try {
-      Process process = ChildProcesses.start(builder);
-      if (!process.waitFor(timeout.duration().toNanos(), TimeUnit.NANOSECONDS)) {
-        process.destroyForcibly();
+    try (var process = ChildProcess.start(builder)) {
+      if (!process.awaitEnd(timeout.duration())) {
+        process.terminate(Duration.ZERO);
         throw new CommandError("The -stop-command timed out for " + server.name());
       }
-      if (process.exitValue() != 0) {
+      if (process.exitStatus() != 0) {
         throw new CommandError(
-            "The -stop-command failed for " + server.name() + ": status " + process.exitValue());
+            "The -stop-command failed for " + server.name() + ": status " + process.exitStatus());
       }
     } catch (IOException e) {
       throw new CommandError("Failed to run the -stop-command: " + e.getMessage());

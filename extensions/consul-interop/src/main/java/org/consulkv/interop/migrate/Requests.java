@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.FileInput;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
@@ -65,7 +66,7 @@ final class Requests {
   }
 
   static void upload(Request restore, FileChannel file) throws IOException {
-    restore.body(Channels.newInputStream(file.position(0)), file.size()).sendOk().close();
+    restore.body(() -> new FileInput(file), file.size()).sendOk().close();
   }
 
   /// The gossip keys of the LAN pool, in the fields `Keys` and `PrimaryKeys`.

@@ -3,12 +3,15 @@ package org.consulkv.login.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.autojoin.AwsLogin;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.Pipes;
 import org.consulkv.cli.acl.AclCommand;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -124,7 +127,12 @@ final class Login extends ClientCommand {
       return terminal.fail(String.valueOf(e.getMessage()));
     }
     try {
-      DurableFiles.writeSecret(Path.of(sink.text()), token.text("SecretID"));
+      Path file = Path.of(sink.text());
+      if (Pipes.isPipe(file)) {
+        Files.writeString(file, token.text("SecretID"), StandardOpenOption.APPEND);
+      } else {
+        DurableFiles.writeSecret(file, token.text("SecretID"));
+      }
     } catch (IOException e) {
       return terminal.fail("Error writing token to file sink: " + e.getMessage());
     }

@@ -2,10 +2,6 @@ package org.consulkv.checks.probe.command;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.base.file.FileThreads;
+import org.consulkv.base.process.CLibrary;
 import org.consulkv.base.process.ChildProcesses;
 
 /// A program and all processes that it starts, which can be killed together. If the system has
@@ -73,24 +70,9 @@ public final class ProcessGroup {
       leader.descendants().forEach(ProcessHandle::destroyForcibly);
     } else {
       // Needed even if the leader has ended: remaining processes keep the group and its number.
-      killGroup(leader.pid());
+      CLibrary.call("kill", (int) -leader.pid(), SIGKILL); // Java does not support process groups
     }
     leader.destroyForcibly(); // it may not have created its group yet
-  }
-
-  @SuppressWarnings("restricted") // kill(2) of the C library: Java does not support process groups
-  private static void killGroup(long leaderPid) {
-    Linker linker = Linker.nativeLinker();
-    MethodHandle kill =
-        linker.downcallHandle(
-            linker.defaultLookup().findOrThrow("kill"),
-            FunctionDescriptor.of(
-                ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-    try {
-      int _ = (int) kill.invokeExact((int) -leaderPid, SIGKILL);
-    } catch (Throwable e) {
-      throw new IllegalStateException("cannot kill the process group: " + e, e);
-    }
   }
 
   /// Looks for each program once at a time. If its file system hangs, it then occupies one thread,

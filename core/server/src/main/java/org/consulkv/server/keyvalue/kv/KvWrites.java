@@ -22,7 +22,10 @@ import org.consulkv.state.kv.ExpiryTables;
 import org.consulkv.state.kv.ExtendedKvCommand;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvCommand;
+import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.kv.KvOutcome;
+import org.consulkv.state.kv.KvTable;
+import org.consulkv.state.radix.WatchSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +85,18 @@ public final class KvWrites {
       implements OfKey<KvOutcome> {
     public Put(KvCommand.ValueWrite write) {
       this(write, Duration.ZERO, false, null);
+    }
+
+    /// Others wait for the release of a lock that is held.
+    @Override
+    public boolean isEssential(Context context) {
+      return write instanceof KvCommand.Unlock unlock
+          && context
+              .snapshot()
+              .first(KvTable.ID, key(), WatchSet.NONE)
+              .map(KvEntry::holder)
+              .filter(holder -> holder.text().equals(unlock.session()))
+              .isPresent();
     }
 
     @Override

@@ -52,6 +52,12 @@ public final class SessionOperations {
 
   /// Destroys a session and releases its locks. Succeeds if it does not exist.
   public record Destroy(String id) implements Action<Void> {
+    /// Others wait for its locks. The limit of its token has already counted its creation.
+    @Override
+    public boolean isEssential(Context context) {
+      return SessionId.parse(id).isPresent() && find(context, id).isPresent();
+    }
+
     @Override
     public Permission permission(Context context) {
       return toWrite(context, id);

@@ -26,6 +26,14 @@ public final class TxnOperations {
       return transaction.readOnly();
     }
 
+    /// The holder of a lock confirms it in this way, and must stop its work if it cannot.
+    @Override
+    public boolean isEssential(Context context) {
+      return transaction.operations().size() == 1
+          && transaction.operations().getFirst() instanceof TxnOp.KvOp op
+          && op.verb() == KvVerb.CHECK_SESSION;
+    }
+
     @Override
     public Permission permission(Context context) {
       return Permission.NONE; // TxnPermissions authorizes each part

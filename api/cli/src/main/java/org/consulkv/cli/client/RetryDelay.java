@@ -1,4 +1,4 @@
-package org.consulkv.cli.watch;
+package org.consulkv.cli.client;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
