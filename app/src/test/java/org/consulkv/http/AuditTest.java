@@ -79,6 +79,18 @@ class AuditTest {
   }
 
   @Test
+  void recordsTheRequestIdOfTheResponse() throws IOException {
+    String id;
+    try (RunningApi api = start("best-effort", false)) {
+      id = api.send(MANAGEMENT, "PUT", "/v1/kv/a", "").header("X-Consul-Request-Id");
+    }
+
+    assertThat(events("Complete").getFirst().at("/request/request_id").asText())
+        .hasSize(32)
+        .isEqualTo(id);
+  }
+
+  @Test
   void recordsAllParametersExceptSecrets() throws IOException {
     try (RunningApi api = start("best-effort", true)) {
       api.send(MANAGEMENT, "PUT", "/v1/kv/a?flags=7&ttl=1h&X-Consul-Token=s", "");

@@ -28,6 +28,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.routing.router.Router.Leadership;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.settings.AclSettings;
@@ -144,6 +145,11 @@ final class DirectApi implements Leadership {
         loop.run(TIMEOUT.toNanos());
       }
       return response.join();
+    }
+
+    @Override
+    public RequestTrace trace() {
+      return RequestTrace.NONE;
     }
 
     @Override

@@ -177,7 +177,16 @@ class AgentConfigTest {
         .isEqualTo(new CheckConfig(Duration.ofMinutes(5), 4096, false, false, false, false));
     assertThat(config.log())
         .isEqualTo(
-            new LogConfig(LogLevel.INFO, false, "", 0, Duration.ofHours(24), 0, false, "LOCAL0"));
+            new LogConfig(
+                LogLevel.INFO,
+                false,
+                "",
+                0,
+                Duration.ofHours(24),
+                0,
+                false,
+                "LOCAL0",
+                Duration.ofMillis(500)));
     assertThat(config.telemetry())
         .isEqualTo(
             new TelemetryConfig(

@@ -51,6 +51,7 @@ import org.consulkv.runtime.server.ServerNode;
 import org.consulkv.runtime.server.ServerParts;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.permission.TokenSource;
+import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,7 @@ record ClusterNode(
     var claims = new NodeClaims(server, node.servers(), cluster);
     Cluster operations =
         operations(
+            requestLog(reloadable, dependencies, metrics),
             router,
             Optional.of(server),
             node.rpcMethods(),
@@ -195,7 +197,13 @@ record ClusterNode(
     Router router =
         router(config, dependencies, cluster, servers, rpc, Leadership.NONE, rateLimiter, metrics);
     cluster.onNewLeader(name -> router.leaderReported(server -> server.name().equals(name)));
-    Cluster operations = operations(router, Optional.empty(), new RpcMethods(), (_, _, _) -> {});
+    Cluster operations =
+        operations(
+            requestLog(reloadable, dependencies, metrics),
+            router,
+            Optional.empty(),
+            new RpcMethods(),
+            (_, _, _) -> {});
     return new ClusterNode(
         null,
         Optional.empty(),
@@ -209,12 +217,20 @@ record ClusterNode(
         new RemoteTokens(operations, config.acl()));
   }
 
+  private static RequestLog requestLog(
+      ReloadableConfig reloadable, AgentDependencies dependencies, Metrics metrics) {
+    Metrics.Counter slow = metrics.counter(CounterMetric.API_SLOW_REQUESTS);
+    return new RequestLog(
+        reloadable::slowRequestThreshold, () -> slow.add(1), dependencies.timers());
+  }
+
   private static Cluster operations(
+      RequestLog requestLog,
       Router router,
       Optional<Server> server,
       RpcMethods methods,
       RemoteOperation.Guard<String> claims) {
-    var operations = new Cluster(router, server, methods, CallWorkers::of);
+    var operations = new Cluster(router, server, methods, CallWorkers::of, requestLog);
     operations.add(NodeCatalog.OPERATIONS);
     operations.add(NodeKeyChecks.operations(claims));
     operations.add(List.of(RemoteTokens.OPERATION, MaintenanceRelay.operation(claims)));

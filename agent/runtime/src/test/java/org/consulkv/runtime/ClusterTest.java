@@ -67,6 +67,7 @@ import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.QueryId;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.testkit.log.DirectLog;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
@@ -465,7 +466,12 @@ class ClusterTest {
   void aReceivedCallRunsUntilItWaitsForAChangeOrIsEncoded() {
     var methods = new RpcMethods();
     List<Runnable> encodings = new ArrayList<>();
-    new Cluster(leader.cluster.router(), Optional.of(leader.server), methods, _ -> encodings::add)
+    new Cluster(
+            leader.cluster.router(),
+            Optional.of(leader.server),
+            methods,
+            _ -> encodings::add,
+            RequestLog.NO_WARNINGS)
         .add(NodeCatalog.OPERATIONS);
     List<QueryOptions> idle = new ArrayList<>();
     Function<QueryOptions, RunningCall> cancelled =

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.SocketAddress;
 import java.util.Optional;
+import org.consulkv.http.audit.AccessLog;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.kv.KeyValidation;
 import org.consulkv.http.listener.Exchange;
@@ -33,12 +34,14 @@ public final class ApiDispatcher implements RequestHandlers {
   private final LazyRoutes routes;
   private final Api api;
   private final AuditLog audit;
+  private final AccessLog accessLog;
 
   private final AllowedNetworks writers;
   private final BrowserGuard browsers;
   private final UiFiles uiFiles;
 
-  ApiDispatcher(Api api, LazyRoutes routes, AuditLog audit) {
+  ApiDispatcher(Api api, LazyRoutes routes, AuditLog audit, AccessLog accessLog) {
+    this.accessLog = accessLog;
     this.api = api;
 
     this.routes = routes;
@@ -104,6 +107,11 @@ public final class ApiDispatcher implements RequestHandlers {
     // Now, because a long head has its turn. Errors are reported when the request is handled.
     var _ = request.parseQuery();
     return new RouteHandler(request, !request.isWrite() || writers.contains(client), audit);
+  }
+
+  @Override
+  public void finished(Exchange exchange, String method, String target, int status) {
+    accessLog.finish(exchange, method, target, status);
   }
 
   /// Opens a request that another agent forwarded.

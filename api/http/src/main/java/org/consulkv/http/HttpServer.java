@@ -28,6 +28,7 @@ import org.consulkv.http.agent.MetricsHistoryRoute;
 import org.consulkv.http.agent.MetricsStreamRoute;
 import org.consulkv.http.agent.MonitorRoute;
 import org.consulkv.http.agent.ServiceRoutes;
+import org.consulkv.http.audit.AccessLog;
 import org.consulkv.http.audit.AuditLog;
 import org.consulkv.http.audit.AuditedCalls;
 import org.consulkv.http.catalog.CatalogRoutes;
@@ -154,7 +155,8 @@ public final class HttpServer implements AutoCloseable {
             config.http().maxHeaderBytes(),
             listener::loop,
             new ReadYourWrites(agent.server(), agent.router().timers()),
-            MemoryPlan.PROCESS.openRequests())
+            MemoryPlan.PROCESS.openRequests(),
+            new AccessLog(agent.cluster().requestLog()))
         .addTo(
             agent.rpc(),
             Math.max(
@@ -232,7 +234,8 @@ public final class HttpServer implements AutoCloseable {
     return new ApiDispatcher(
         new Api(config, gateway, forwarder, access, bodies, agent.server().isPresent()),
         routes(agent, config, reading, mayBlock),
-        audit);
+        audit,
+        new AccessLog(agent.cluster().requestLog()));
   }
 
   /// Only servers have a port for calls, so other agents have nothing to verify.

@@ -85,6 +85,10 @@ final class RouteHandler implements RequestHandler {
 
   @Override
   public void handle(Exchange exchange) {
+    if (request.route().has(Route.Trait.LONG_RUNNING)
+        || request.route().has(Route.Trait.STREAMS_BODY)) {
+      exchange.trace().waitUntilEnd();
+    }
     QueryString.Malformed malformed = request.parseQuery();
     request.begin(audit.isEnabled() ? new AuditedExchange(exchange, request, audit) : exchange);
     try {

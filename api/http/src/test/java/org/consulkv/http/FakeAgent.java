@@ -58,6 +58,7 @@ import org.consulkv.state.catalog.Node;
 import org.consulkv.state.coordinate.Coordinate;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.telemetry.log.LogStream;
+import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.GaugeMetric;
 import org.consulkv.telemetry.metrics.Metrics;
@@ -100,7 +101,13 @@ final class FakeAgent implements Agent {
     this.config = config;
     this.server = server;
     this.router = router;
-    cluster = new Cluster(router, server, rpc, CallWorkers::of);
+    cluster =
+        new Cluster(
+            router,
+            server,
+            rpc,
+            CallWorkers::of,
+            new RequestLog(config.log()::slowRequestThreshold, () -> {}, timers));
     cluster.add(QueryFailover.OPERATIONS);
     cluster.add(List.of(RemoteTokens.OPERATION));
     tokenSource =

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
+import org.consulkv.ports.RequestTrace;
+import org.consulkv.ports.RequestTrace.Phase;
 
 /// The commands that share one log entry.
 ///
@@ -16,14 +19,27 @@ final class Batch<R> {
   private final Batcher<R> owner;
   private final List<Proposal<R>> proposals;
   private final long startNanos;
+
+  /// As `startNanos`, by the clock of traces.
+  private final long formedNanos = RequestTrace.nowNanos();
+
   private final AtomicBoolean done = new AtomicBoolean();
 
   /// Set when the entry may be in the log: a later failure leaves the outcome unknown.
   private volatile boolean appended;
 
+  /// Returns the index of the entry; greater than any index until it has one.
+  private volatile LongSupplier index = () -> Long.MAX_VALUE;
+
+  /// When the entry was on this server's disk, and when applying it began; 0 until then.
+  private volatile long syncedNanos;
+
+  private volatile long applyingNanos;
+
   /// A command and the future of its outcome, in one object because every write allocates one.
   static final class Proposal<R> extends CompletableFuture<R> {
     private final Bytes command;
+    final RequestTrace trace = RequestTrace.current();
 
     Proposal(Bytes command) {
       this.command = command;
@@ -72,8 +88,40 @@ final class Batch<R> {
     return bytes;
   }
 
-  void appended() {
+  void appended(LongSupplier indexOfEntry) {
+    index = indexOfEntry;
     appended = true;
+  }
+
+  /// Notes that the entries up to this index are on this server's disk.
+  void synced(long lastIndex) {
+    if (syncedNanos == 0 && index.getAsLong() <= lastIndex) {
+      syncedNanos = RequestTrace.nowNanos();
+    }
+  }
+
+  void applying() {
+    applyingNanos = RequestTrace.nowNanos();
+  }
+
+  List<Proposal<R>> proposals() {
+    return proposals;
+  }
+
+  /// Attributes the time of this entry to a request that has waited for it. The leader syncs an
+  /// entry while it replicates it, and a commit needs both. So replication is the time that a
+  /// majority needed beyond the leader's own sync.
+  ///
+  /// @param next the phase of the request from now on
+  void attribute(RequestTrace trace, Phase next) {
+    trace.enter(Phase.DISK, formedNanos);
+    if (syncedNanos != 0) {
+      trace.enter(Phase.REPLICATION, syncedNanos);
+    }
+    if (applyingNanos != 0) {
+      trace.enter(Phase.APPLY, applyingNanos);
+    }
+    trace.enter(next);
   }
 
   boolean mayBeApplied() {
@@ -95,6 +143,8 @@ final class Batch<R> {
     if (done.compareAndSet(false, true)) {
       owner.completed(this);
       for (int i = 0; i < outcomes.size(); i++) {
+        attribute(
+            proposals.get(i).trace, Phase.APPLY); // a large command continues in the background
         proposals.get(i).complete(outcomes.get(i));
       }
     }
@@ -104,6 +154,7 @@ final class Batch<R> {
     if (done.compareAndSet(false, true)) {
       owner.completed(this);
       for (Proposal<R> proposal : proposals) {
+        attribute(proposal.trace, Phase.QUEUE);
         proposal.completeExceptionally(reason);
       }
     }

@@ -16,6 +16,7 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Clock;
 import org.consulkv.ports.LogException;
 import org.consulkv.ports.LogException.Reason;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.SystemClock;
 import org.consulkv.ports.Timers;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,10 @@ final class Batcher<R> {
 
   /// An entry lingers at most this long, and no longer than the previous one took.
   static final Duration MAX_LINGER = Duration.ofMillis(10);
+
+  /// The phases of an entry that takes this long are also attributed to the commands behind it,
+  /// which cannot finish earlier. Their traces then name the cause, and not just a queue.
+  private static final long DELAYING_NANOS = Duration.ofMillis(20).toNanos();
 
   private final LogLimits limits;
   private final Linger linger;
@@ -124,6 +129,8 @@ final class Batcher<R> {
   }
 
   void completed(Batch<R> batch) {
+    long tookNanos = linger.clock().nanos() - batch.startNanos();
+    List<Batch.Proposal<R>> delayed = List.of();
     CompletableFuture<Void> nowIdle = null;
     boolean mayLinger = linger.isEnabled().getAsBoolean();
     boolean lingers;
@@ -131,6 +138,9 @@ final class Batcher<R> {
     lock.lock();
     try {
       inFlight.remove(batch);
+      if (tookNanos >= DELAYING_NANOS) {
+        delayed = unfinished();
+      }
       lastCompletedSize = batch.size();
       entry = ++completedEntries;
       int concurrent = batch.size() + queue.size();
@@ -143,15 +153,23 @@ final class Batcher<R> {
     } finally {
       lock.unlock();
     }
+    for (Batch.Proposal<R> proposal : delayed) {
+      batch.attribute(proposal.trace, RequestTrace.Phase.QUEUE);
+    }
     if (nowIdle != null) {
       nowIdle.complete(null);
     }
     if (lingers) {
-      long tookNanos = linger.clock().nanos() - batch.startNanos();
       Duration wait = Duration.ofNanos(Math.min(tookNanos, MAX_LINGER.toNanos()));
       linger.timers().after(wait, () -> endLingering(entry));
     }
     appendReadyBatches();
+  }
+
+  private List<Batch.Proposal<R>> unfinished() {
+    var all = new ArrayList<>(queue);
+    inFlight.forEach(batch -> all.addAll(batch.proposals()));
+    return all;
   }
 
   private void endLingering(long afterEntry) {

@@ -40,6 +40,10 @@ final class InFlightBatches<R> {
     batches.remove(call);
   }
 
+  void synced(long lastIndex) {
+    batches.forEach((_, batch) -> batch.synced(lastIndex));
+  }
+
   @Nullable Batch<R> byCallId(long call) {
     return batches.get(call);
   }

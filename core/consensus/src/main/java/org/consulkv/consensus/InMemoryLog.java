@@ -120,6 +120,7 @@ public final class InMemoryLog<R> implements ReplicatedLog<R> {
     if (batch.isDone()) {
       return; // the log was closed meanwhile
     }
+    batch.applying();
     List<R> outcomes;
     try {
       outcomes = machine.apply(batch.commands());

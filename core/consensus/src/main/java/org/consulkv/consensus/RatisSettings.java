@@ -73,6 +73,8 @@ final class RatisSettings {
     Log.setAppendEntriesComposeEnabled(properties, false);
     // Do not use Log.setAsyncFlushEnabled: it acknowledges entries whose flush failed.
     Log.setUnsafeFlushEnabled(properties, !config.fsync());
+    // The state machine stores no data of its own. RatisStateMachine.flush measures syncs this way.
+    Log.StateMachineData.setSync(properties, false);
     // A damaged log must stop the node; LogFiles has truncated an unfinished write by then.
     Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
     // Ratis keeps replies for retries of the same call; no call is made twice here.

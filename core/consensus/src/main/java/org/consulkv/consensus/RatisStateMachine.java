@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
@@ -126,7 +127,10 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     RaftClientRequest request = transaction.getClientRequest();
     Batch<R> batch = request == null ? null : inFlight.byCallId(request.getCallId());
     if (batch != null) {
-      batch.appended();
+      batch.appended(() ->
+          transaction.getLogEntry() == null
+              ? Long.MAX_VALUE
+              : transaction.getLogEntry().getIndex());
     }
     return transaction;
   }
@@ -143,10 +147,21 @@ final class RatisStateMachine<R> extends BaseStateMachine {
     return NO_REPLY;
   }
 
+  /// Ratis has no event for the end of a sync. But it calls this before each one, and with
+  /// [RatisSettings] it waits for the returned future right afterwards. Only traces depend on that.
   @Override
   public CompletableFuture<Void> flush(long index) {
     events.beforeSync();
-    return CompletableFuture.completedFuture(null);
+    var flushed =
+        new CompletableFuture<Void>() {
+          @Override
+          public Void get() throws InterruptedException, ExecutionException {
+            inFlight.synced(index);
+            return super.get();
+          }
+        };
+    flushed.complete(null);
+    return flushed;
   }
 
   /// After a failure the log still has the members, and is not purged until they are saved.

@@ -97,6 +97,9 @@ final class Replica<R> {
   ///
   /// @param local the batch of the entry, if its commands were proposed on this server
   void apply(TermIndex at, @Nullable Batch<R> local, Supplier<List<Bytes>> commandsOfEntry) {
+    if (local != null) {
+      local.applying();
+    }
     List<R> outcomes;
     lock.lock();
     try {

@@ -13,6 +13,8 @@ import org.consulkv.cache.view.ViewAnswer.Source;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RequestTrace;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.BlockingQuery;
@@ -56,6 +58,11 @@ public final class ViewReads {
     Executor executor();
 
     CallerId caller();
+
+    /// As [Waiter#trace].
+    default RequestTrace trace() {
+      return RequestTrace.NONE;
+    }
 
     void answer(ViewAnswer<Indexed<R>> result);
 
@@ -222,6 +229,9 @@ public final class ViewReads {
           subscription.countRead(demand);
         }
         CompletableFuture<ViewAnswer<View<E>>> found = views.get(subscription, demand);
+        if (!found.isDone()) {
+          receiver.trace().enter(Phase.FORWARDING);
+        }
         Executor executor = found.isDone() ? Runnable::run : receiver.executor();
         AsyncErrors.whenDone(found, (_, _) -> executor.execute(() -> use(subscription, found)));
       } catch (RuntimeException failure) {
@@ -234,6 +244,7 @@ public final class ViewReads {
         if (ended) {
           return;
         }
+        receiver.trace().enter(Phase.EXECUTION);
         ViewAnswer<View<E>> found = future.join();
         if (found.source() == Source.LAST_KNOWN && !read.acceptsLastKnown()) {
           throw NoViewException.outage("no server answers");
@@ -402,6 +413,11 @@ public final class ViewReads {
       @Override
       public CallerId caller() {
         return receiver.caller();
+      }
+
+      @Override
+      public RequestTrace trace() {
+        return receiver.trace();
       }
 
       @Override

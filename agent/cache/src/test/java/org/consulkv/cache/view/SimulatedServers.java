@@ -54,6 +54,7 @@ import org.consulkv.state.StateImage;
 import org.consulkv.state.restore.RestoreCommand;
 import org.consulkv.state.store.CommandCodec;
 import org.consulkv.state.store.Store;
+import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.telemetry.metrics.CounterMetric;
 import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.testkit.log.DirectLog;
@@ -188,7 +189,11 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
               () -> CompletableFuture.completedFuture(List.of("dc1")),
               (_, _, _) -> new CompletableFuture<>()));
       new Cluster(
-              router(time, new SeededRandomSource(1)), Optional.of(server), methods, _ -> executor)
+              router(time, new SeededRandomSource(1)),
+              Optional.of(server),
+              methods,
+              _ -> executor,
+              RequestLog.NO_WARNINGS)
           .add(ViewEncoding.OPERATIONS);
     }
 
@@ -307,7 +312,12 @@ public final class SimulatedServers implements RpcClient, ServerDirectory {
     RandomSource random = threads == null ? new SeededRandomSource(seed) : new SystemRandomSource();
     return new Views(
         new ViewContext(
-            new Cluster(router(timers, random), Optional.empty(), new RpcMethods(), _ -> workers),
+            new Cluster(
+                router(timers, random),
+                Optional.empty(),
+                new RpcMethods(),
+                _ -> workers,
+                RequestLog.NO_WARNINGS),
             () -> 1000,
             time,
             timers,

@@ -11,6 +11,7 @@ import org.consulkv.config.source.ConfigValues;
 /// @param file path of the log file, or of its directory; empty to write none
 /// @param rotateBytes size at which a new file is started; 0 for no limit
 /// @param rotateMaxFiles how many old files to keep; 0 for all, -1 for none
+/// @param slowRequestThreshold zero if no request counts as slow
 public record LogConfig(
     LogLevel level,
     boolean json,
@@ -19,7 +20,8 @@ public record LogConfig(
     Duration rotateDuration,
     int rotateMaxFiles,
     boolean syslog,
-    String syslogFacility) {
+    String syslogFacility,
+    Duration slowRequestThreshold) {
 
   /// By their numbers in RFC 5424. Those without a name in syslog(3) are empty.
   private static final List<String> FACILITIES =
@@ -52,6 +54,10 @@ public record LogConfig(
   public static final LogConfig DEFAULT = of(ConfigValues.defaults());
 
   public LogConfig {
+    if (slowRequestThreshold.isNegative()) {
+      throw new ConfigException(
+          "log_slow_request_threshold cannot be negative; use \"0s\" to disable the warnings");
+    }
     if (syslog && (syslogFacility.isEmpty() || !FACILITIES.contains(syslogFacility))) {
       throw new ConfigException(
           "syslog_facility: invalid syslog facility \""
@@ -79,6 +85,7 @@ public record LogConfig(
         values.duration("log_rotate_duration"),
         values.integer("log_rotate_max_files"),
         values.flag("enable_syslog"),
-        Ascii.upper(values.text("syslog_facility")));
+        Ascii.upper(values.text("syslog_facility")),
+        values.duration("log_slow_request_threshold"));
   }
 }

@@ -10,6 +10,7 @@ import org.consulkv.routing.router.Router;
 import org.consulkv.server.Server;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
+import org.consulkv.telemetry.log.RequestLog;
 
 /// Connects the remote operations of this module to a [FakeCluster].
 public final class RegistryOperations {
@@ -25,7 +26,7 @@ public final class RegistryOperations {
   /// The operations for the catalog and for key checks, all on the calling thread. Only the node
   /// `node1` may be claimed.
   public static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
-    var cluster = new Cluster(router, server, methods, _ -> Runnable::run);
+    var cluster = new Cluster(router, server, methods, _ -> Runnable::run, RequestLog.NO_WARNINGS);
     cluster.add(NodeCatalog.OPERATIONS);
     cluster.add(
         NodeKeyChecks.operations((node, _, _) -> {

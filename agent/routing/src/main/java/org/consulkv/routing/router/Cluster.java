@@ -32,6 +32,7 @@ import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.RemoteReader;
 import org.consulkv.server.engine.view.Provenance;
 import org.consulkv.state.Indexed;
+import org.consulkv.telemetry.log.RequestLog;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the operations that an agent starts by itself, with the same call on a leader, a follower
@@ -58,6 +59,7 @@ public final class Cluster {
   private static final Fence NO_FENCE = new Fence("", LeaderFences.NONE);
 
   private final Router router;
+  private final RequestLog requestLog;
   private final Function<RpcPeer, Executor> workers;
 
   /// Null on a client agent.
@@ -86,11 +88,15 @@ public final class Cluster {
       Router router,
       Optional<Server> server,
       RpcMethods methods,
-      Function<RpcPeer, Executor> workers) {
+      Function<RpcPeer, Executor> workers,
+      RequestLog requestLog) {
+    this.requestLog = requestLog;
     this.router = router;
     this.workers = workers;
     handler =
-        server.map(it -> new OperationHandler(it, methods, router.timers(), workers)).orElse(null);
+        server
+            .map(it -> new OperationHandler(it, methods, router.timers(), workers, requestLog))
+            .orElse(null);
   }
 
   /// Lets this agent send these operations. A server also runs them for other agents.
@@ -108,6 +114,11 @@ public final class Cluster {
 
   public void observe(Observer only) {
     observer = only;
+  }
+
+  /// The log of requests that all front ends of this agent share.
+  public RequestLog requestLog() {
+    return requestLog;
   }
 
   public Router router() {

@@ -14,6 +14,7 @@ import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -43,6 +44,7 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.engine.operation.ConditionalRead;
 import org.consulkv.server.engine.operation.Operation;
+import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.engine.operation.Read;
 import org.consulkv.server.engine.operation.RequirePermission;
 import org.consulkv.server.engine.operation.ResultEncoder;
@@ -55,6 +57,7 @@ import org.consulkv.state.HeapSize;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.codec.CallMethod;
 import org.consulkv.state.codec.MessageWriter;
+import org.consulkv.telemetry.log.RequestLog;
 import org.jspecify.annotations.Nullable;
 
 /// The server's side of [Cluster]: receives remote operations, and runs them through the gateway.
@@ -73,6 +76,7 @@ public final class OperationHandler {
 
   private final Server server;
   private final RpcMethods methods;
+  private final RequestLog requestLog;
   private final Function<RpcPeer, Executor> workers;
   private final Set<CompletableFuture<?>> needingLeader = ConcurrentHashMap.newKeySet();
   private final PeriodicTask leaderCheck;
@@ -85,7 +89,12 @@ public final class OperationHandler {
   private final AtomicBoolean isChecking = new AtomicBoolean();
 
   OperationHandler(
-      Server server, RpcMethods methods, Timers timers, Function<RpcPeer, Executor> workers) {
+      Server server,
+      RpcMethods methods,
+      Timers timers,
+      Function<RpcPeer, Executor> workers,
+      RequestLog requestLog) {
+    this.requestLog = requestLog;
     this.server = server;
     this.methods = methods;
     this.workers = workers;
@@ -370,6 +379,9 @@ public final class OperationHandler {
         case Read<?> read ->
             read(envelope, (Read<R>) read, query, found -> complete(envelope, before, found));
         case Action<?> action -> {
+          if (!action.isQuery() && action.placement() == Placement.LEADER) {
+            trace(envelope);
+          }
           CompletableFuture<R> outcome =
               server.gateway().execute(envelope, (Action<R>) action, query);
           if (action.isQuery() && !outcome.isDone()) {
@@ -386,6 +398,16 @@ public final class OperationHandler {
               });
         }
       }
+    }
+
+    /// Only writes are traced: the reads of agents wait by design, for changes or for a leader.
+    private void trace(Envelope envelope) {
+      RequestTrace trace = RequestTrace.ofCall();
+      envelope.tracedBy(trace);
+      AsyncErrors.whenDone(
+          result,
+          (_, _) ->
+              requestLog.finishCall(trace, declared.method().name(), origin.peer().address()));
     }
 
     /// The two steps of a [ConditionalRead]. The second is a blocking query even if the caller does

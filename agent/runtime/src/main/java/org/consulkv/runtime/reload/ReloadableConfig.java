@@ -1,5 +1,6 @@
 package org.consulkv.runtime.reload;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.consulkv.config.AgentConfig;
@@ -37,6 +38,10 @@ public final class ReloadableConfig {
 
   public LimitConfig limits() {
     return current.limits();
+  }
+
+  public Duration slowRequestThreshold() {
+    return current.log().slowRequestThreshold();
   }
 
   /// The limits for connections from other agents.

@@ -34,6 +34,10 @@ public enum CounterMetric implements Metric {
       "failures",
       "Failed rounds of background tasks, such as watches and the leader's duties.",
       "task"),
+  API_SLOW_REQUESTS(
+      "api.slow_requests",
+      "requests",
+      "Requests that reached log_slow_request_threshold, whether they were logged or not."),
   AUDIT_DROPPED(
       "audit.dropped",
       "events",

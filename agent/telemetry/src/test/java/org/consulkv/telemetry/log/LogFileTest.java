@@ -139,7 +139,15 @@ class LogFileTest {
     String path = folder.resolve(name) + (name.endsWith("/") ? "/" : "");
     return new LogFile(
         new LogConfig(
-            LogLevel.INFO, false, path, rotateBytes, Duration.ofHours(24), maxFiles, false, ""),
+            LogLevel.INFO,
+            false,
+            path,
+            rotateBytes,
+            Duration.ofHours(24),
+            maxFiles,
+            false,
+            "",
+            Duration.ZERO),
         time);
   }
 

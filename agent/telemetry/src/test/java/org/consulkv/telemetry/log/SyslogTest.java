@@ -78,7 +78,8 @@ class SyslogTest {
   }
 
   private AgentLog start(boolean json, String facility) throws IOException {
-    var config = new LogConfig(LogLevel.INFO, json, "", 0, Duration.ZERO, 0, true, facility);
+    var config =
+        new LogConfig(LogLevel.INFO, json, "", 0, Duration.ZERO, 0, true, facility, Duration.ZERO);
     return AgentLog.start(
         config, new PrintStream(out, true, UTF_8), new SystemClock(), folder.resolve("log"));
   }

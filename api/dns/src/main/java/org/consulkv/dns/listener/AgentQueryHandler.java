@@ -50,6 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /// Answers the queries of one event loop. Only the source of an answer differs between agents:
 ///
@@ -109,6 +110,9 @@ final class AgentQueryHandler implements QueryHandler {
   @Override
   public void handle(ByteBuf message, InetAddress sender, boolean tcp, Responder responder) {
     updateConfig(source.config().get());
+    if (LOG.isDebugEnabled()) {
+      logQuery(message, sender, tcp);
+    }
     Caller caller = immediateCaller();
     if (caller != null && repliesFromCache(caller, message, tcp, responder)) {
       return;
@@ -127,6 +131,19 @@ final class AgentQueryHandler implements QueryHandler {
           new LookupRequest(zone, config.dns(), query, question, Topic.of(zone, question));
       answer(new Pending(request, record, bytes, responder), caller);
     }
+  }
+
+  /// Parses the message itself, because a cached response needs no parsing. Names print with
+  /// escapes.
+  private static void logQuery(ByteBuf message, InetAddress sender, boolean tcp) {
+    DnsQuery.read(ByteBufUtil.getBytes(message), tcp)
+        .map(DnsQuery::question)
+        .ifPresent(question ->
+            LOG.atDebug()
+                .addKeyValue("name", question.getName())
+                .addKeyValue("type", Type.string(question.getType()))
+                .addKeyValue("address", AddressFormat.ip(sender))
+                .log("DNS query received"));
   }
 
   @SuppressWarnings("ReferenceEquality") // Each reload creates a new object; comparing all is slow.

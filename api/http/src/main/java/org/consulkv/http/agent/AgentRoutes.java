@@ -17,6 +17,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
 import org.consulkv.http.route.Headers;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -93,10 +94,12 @@ public final class AgentRoutes {
         .documentsStatus(503);
     routes
         .at("/v1/agent/reload")
+        .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.AGENT_WRITE, this::reload)
         .describe("reloadAgent", "Reload the configuration");
     routes
         .at("/v1/agent/leave")
+        .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.AGENT_WRITE, this::leave)
         .describe("leaveCluster", "Leave the cluster and stop the agent");
     routes

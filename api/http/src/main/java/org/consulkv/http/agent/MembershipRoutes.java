@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import org.consulkv.environment.AgentException;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.Parameter;
 import org.consulkv.runtime.Agent;
@@ -25,11 +26,13 @@ public final class MembershipRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/join/{address}")
+        .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.AGENT_WRITE, this::join)
         .describe("joinCluster", "Join the pool of another agent")
         .takes(Parameter.WAN);
     routes
         .at("/v1/agent/force-leave/{node}")
+        .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.OPERATOR_WRITE, this::forceLeave)
         .describe("forceLeave", "Mark a failed member as left")
         .takes(Parameter.PRUNE, Parameter.WAN);

@@ -29,7 +29,7 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
   /// The parameters of a query up to this length are recorded completely.
   private static final int MAX_QUERY_LENGTH = 16_384;
 
-  private static final String HIDDEN = "<hidden>";
+  static final String HIDDEN = "<hidden>";
 
   /// A token after the wrong separator, as in `/v1/kv/a&token=` or `?cas=0?token=`.
   private static final Pattern MISPLACED_TOKEN = Pattern.compile("([?&;]token=)[\\w-]+");
@@ -84,11 +84,13 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
 
   /// Describes the request of a call.
   static ObjectNode requestOf(ApiRequest call) {
+    String prefix = call.route().path();
     ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
             .put("operation", sanitized(call.methodName()))
-            .put("endpoint", sanitized(call.route().path() + withoutSecrets(call)));
+            .put("endpoint", sanitized(prefix + withoutSecrets(prefix, call.restText())))
+            .put("request_id", call.exchange().trace().id());
     if (call.origin().isPresent()) {
       putPeer(request, call.exchange().peer());
       request
@@ -114,9 +116,8 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
 
   /// The path after that of the route. Legacy endpoints have a secret there. Where an accessor
   /// belongs, users send secrets by mistake, so only the first group of the UUID is kept.
-  private static String withoutSecrets(ApiRequest call) {
-    String rest = call.restText();
-    return switch (call.route().path()) {
+  static String withoutSecrets(String prefix, String rest) {
+    return switch (prefix) {
       case "/v1/acl/info/", "/v1/acl/clone/", "/v1/acl/destroy/" -> HIDDEN;
       case "/v1/acl/token/", "/v1/acl/rules/translate/" ->
           (rest.matches("\\p{XDigit}{8}-.{27,}") ? rest.substring(0, 9) : "")

@@ -16,6 +16,7 @@ import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -144,6 +145,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
           }
 
           @Override
+          public boolean waitsByDesign() {
+            return answer.waitsByDesign();
+          }
+
+          @Override
           public void onClientDisconnected() {
             complete(0, "cancelled");
             answer.onClientDisconnected();
@@ -182,6 +188,11 @@ public final class AuditedExchange extends RecordedTrail implements Exchange {
       complete(0, "retried");
     }
     return returned;
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return delegate.trace();
   }
 
   @Override

@@ -10,6 +10,7 @@ import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
 import org.consulkv.http.schema.Parameter;
@@ -36,6 +37,7 @@ public final class DiagnosticsRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/debug/threads")
+        .with(Route.Trait.LONG_RUNNING)
         .on("GET", Guard.OPERATOR_READ, this::threads)
         .describe("dumpThreads", "Read the stacks of the agent's threads", ApiType.TEXT);
     routes

@@ -108,10 +108,12 @@ public record DoctorRoutes(Diagnostics diagnostics) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/agent/vitals")
+        .with(Route.Trait.LONG_RUNNING)
         .on("GET", Guard.AGENT_READ, this::agent)
         .describe("examineAgent", "Examine the agent, for consul doctor", ApiType.OBJECT);
     routes
         .at("/v1/operator/vitals")
+        .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.OPERATOR_READ, this::servers)
         .describe("examineServers", "Examine each server, for consul doctor", ApiType.OBJECT.list())

@@ -90,6 +90,7 @@ final class ForwardedExchange extends ReceivedExchange {
   /// other agent then retries on another server.
   @Override
   public void send(Response reply) {
+    responding(reply.status());
     if (reply.status() >= 500
         && (gate.isStopping() || gate.isDiverting())
         && request.method().equals("GET")) {
@@ -139,6 +140,7 @@ final class ForwardedExchange extends ReceivedExchange {
 
   @Override
   public void setPending(PendingResponse later) {
+    super.setPending(later);
     waiting = later;
     answer.beginWait();
     if (answer.isCancelled()) {
@@ -153,6 +155,7 @@ final class ForwardedExchange extends ReceivedExchange {
 
   @Override
   public boolean returnForStreaming() {
+    responding(RETRIED);
     answer.complete(ForwardedResponse.LONG.encoded());
     return true;
   }

@@ -4,11 +4,14 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.http.listener.Traceparent;
 import org.consulkv.http.route.ApiRequest;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 
-/// The request headers that are forwarded to other agents: all that endpoints read.
+/// The request headers that are forwarded to other agents: all that endpoints read, and the request
+/// ID.
 final class ForwardedHeaders {
   private static final String TOKEN = "X-Consul-Token";
 
@@ -26,7 +29,9 @@ final class ForwardedHeaders {
   /// Names and values alternate. If the caller sent no token, the default token of this agent is
   /// forwarded.
   static List<String> of(ApiRequest request) {
-    List<String> found = new ArrayList<>(2);
+    List<String> found = new ArrayList<>(4);
+    found.add(Traceparent.NAME);
+    found.add(Traceparent.of(request.exchange().trace()));
     for (String name : NAMES) {
       String value =
           name.equals(TOKEN) && request.token().isEmpty()
@@ -38,6 +43,12 @@ final class ForwardedHeaders {
       }
     }
     return found;
+  }
+
+  /// Starts the trace of a forwarded request, with the ID that [#of] puts first.
+  static RequestTrace trace(List<String> namesAndValues) {
+    boolean hasId = namesAndValues.size() > 1 && namesAndValues.getFirst().equals(Traceparent.NAME);
+    return Traceparent.start(hasId ? namesAndValues.subList(1, 2) : List.of());
   }
 
   /// @throws RpcException if a header name or value is malformed

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.audit.AccessLog;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
@@ -26,6 +27,7 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.queuing.FairQueue;
 import org.consulkv.limits.queuing.FairQueue.QueueLimits;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcMethods;
@@ -57,6 +59,7 @@ public final class ForwardedRequestHandler {
   private final FairQueue fairQueue;
   private final long maxHeadBytes;
   private final Dispatcher api;
+  private final AccessLog accessLog;
   private final Supplier<EventLoop> loops;
   private final Map<EventLoop, Executor> executors = new ConcurrentHashMap<>();
   private final ReadYourWrites readYourWrites;
@@ -75,7 +78,9 @@ public final class ForwardedRequestHandler {
       int maxHeaderBytes,
       Supplier<EventLoop> loops,
       ReadYourWrites readYourWrites,
-      Account waiting) {
+      Account waiting,
+      AccessLog accessLog) {
+    this.accessLog = accessLog;
     fairQueue =
         FairQueue.forWork(
             MAX_QUEUED, QueueLimits.of(waiting, MAX_WAIT, Overload.of("forwarded requests")));
@@ -107,6 +112,7 @@ public final class ForwardedRequestHandler {
     Optional<EventLoop> ofFollower = loopOfFollower(request);
     EventLoop loop = ofFollower.orElseGet(loops);
     var exchange = new ForwardedExchange(request, loop, readYourWrites, gate);
+    AsyncErrors.whenDone(exchange.answer(), (_, _) -> exchange.logTo(accessLog));
     if (ofFollower.isPresent()) {
       loop.execute(() -> handle(call, exchange));
     } else {
@@ -154,7 +160,11 @@ public final class ForwardedRequestHandler {
       var exchange =
           new ForwardedStreamExchange(request.withBody(body), loops.get(), from, to, memory);
       exchange.loop().execute(() -> handle(call, exchange));
-      exchange.await(readYourWrites);
+      try {
+        exchange.await(readYourWrites);
+      } finally {
+        exchange.logTo(accessLog);
+      }
     } finally {
       memory.end();
       headMemory.end();
@@ -205,6 +215,7 @@ public final class ForwardedRequestHandler {
 
   private static void handle(RequestHandler call, Exchange exchange) {
     try {
+      exchange.trace().enter(Phase.EXECUTION);
       call.handle(exchange);
     } catch (RuntimeException e) {
       LOG.error("forwarded HTTP request failed with an unexpected error", e);

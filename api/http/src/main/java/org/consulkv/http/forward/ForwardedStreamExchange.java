@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.consulkv.http.listener.HttpLimits;
-import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.MemoryBudget;
@@ -16,7 +15,8 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.LengthPrefixed;
 import org.consulkv.routing.router.ReadYourWrites;
 
-/// A request that another agent forwarded as a stream, because its body or response may be long.
+/// A request that another agent forwarded as a stream, because its body or response may be long. A
+/// pending response is not notified if that agent disconnects: writing the response fails.
 ///
 /// Threading: its event loop, except [#send] and the reader of the body; one thread waits in
 /// [#await] and writes the response.
@@ -80,12 +80,9 @@ final class ForwardedStreamExchange extends ReceivedExchange {
   public void send(Response reply) {
     memory.end();
     reply.streamInPieces();
+    responding(reply.status());
     if (!answer.complete(reply)) {
       reply.release();
     }
   }
-
-  /// Ignored: if the other agent disconnects, writing the response fails.
-  @Override
-  public void setPending(PendingResponse answer) {}
 }

@@ -6,10 +6,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.http.audit.AccessLog;
 import org.consulkv.http.listener.Exchange;
+import org.consulkv.http.listener.PendingResponse;
 import org.consulkv.http.listener.Response;
 import org.consulkv.http.listener.ResponseStream;
 import org.consulkv.http.route.RequestOrigin;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.ports.rpc.RpcPeer;
@@ -19,17 +22,42 @@ import org.consulkv.server.engine.error.LogErrors;
 
 /// A request that another agent has forwarded, as a message or as a stream.
 ///
-/// Threading: created on the thread that handles the call; its fields are immutable.
+/// Threading: created on the thread that handles the call; its fields are thread-safe.
 abstract class ReceivedExchange implements Exchange {
   private static final int MAX_ADDRESS_LENGTH = 64;
 
   final ForwardedRequest request;
   private final RpcPeer peer = RpcPeer.current();
   private final EventLoop loop;
+  private final RequestTrace trace;
+  private volatile int status = CANCELLED;
 
   ReceivedExchange(ForwardedRequest request, EventLoop loop) {
     this.request = request;
     this.loop = loop;
+    trace = ForwardedHeaders.trace(request.headers());
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return trace;
+  }
+
+  /// Notes the status of the response, or [#RETRIED], before it is sent.
+  final void responding(int outcome) {
+    status = outcome;
+    trace.enter(RequestTrace.Phase.SENDING);
+  }
+
+  final void logTo(AccessLog log) {
+    log.finish(this, request.method(), request.target(), status);
+  }
+
+  @Override
+  public void setPending(PendingResponse later) {
+    if (later.waitsByDesign()) {
+      trace.enter(RequestTrace.Phase.WAIT);
+    }
   }
 
   /// Fails with an [RpcException] if the sender must try another agent.
@@ -101,6 +129,7 @@ abstract class ReceivedExchange implements Exchange {
   ///
   /// @return true, also if the sender has cancelled the call
   final boolean reject(Reason reason, String message) {
+    responding(RETRIED);
     answer().completeExceptionally(new RpcException(reason, message));
     return true;
   }

@@ -38,6 +38,7 @@ public final class KeyringRoutes {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/keyring")
+        .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("GET", READ, this::list)
         .describe("listGossipKeys", "List the gossip keys", ApiType.KEYRING.list())

@@ -9,13 +9,17 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.ports.RequestTrace;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +33,18 @@ final class ClientExchange implements Exchange {
 
   private static final AttributeKey<CallerId> ADDRESS = AttributeKey.valueOf("consul.address");
 
+  private static final AsciiString TRACEPARENT = AsciiString.cached(Traceparent.NAME);
+
   /// The copies of a head that a waiting request keeps: the decoder's buffer, the text, and its
   /// parts before and after decoding.
   private static final long HEAD_COPIES = 6;
 
   private final ExchangeChannel connection;
+  private final RequestHandlers application;
+  private final RequestTrace trace;
+  private final String method;
+  private final String target;
+  private int status = CANCELLED;
   private final boolean keepAlive;
   private final boolean gzip;
   private final boolean head;
@@ -59,6 +70,7 @@ final class ClientExchange implements Exchange {
   /// @param memory counts the request's memory if its head is long
   ClientExchange(
       ExchangeChannel connection,
+      RequestHandlers application,
       HttpRequest request,
       RequestHandler handler,
       int headBytes,
@@ -67,13 +79,23 @@ final class ClientExchange implements Exchange {
     this.headBytes = headBytes;
     this.memory = memory;
     this.handler = handler;
+    this.application = application;
+    method = request.method().name();
+    target = request.uri();
     HttpHeaders headers = request.headers();
+    trace =
+        Traceparent.start(headers.contains(TRACEPARENT) ? headers.getAll(TRACEPARENT) : List.of());
     // A connection keeps the buffer of its longest line, which nothing would count any more.
     keepAlive = HttpUtil.isKeepAlive(request) && headBytes <= HttpLimits.SMALL_REQUEST_BYTES;
     gzip = Gzip.accepted(headers.get(HttpHeaderNames.ACCEPT_ENCODING));
     head = request.method().equals(HttpMethod.HEAD);
     http10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     expectsContinue = HttpUtil.is100ContinueExpected(request);
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return trace;
   }
 
   @Override
@@ -141,6 +163,7 @@ final class ClientExchange implements Exchange {
 
   @Override
   public void send(Response reply) {
+    trace.enter(Phase.SENDING);
     EventLoop loop = loop();
     if (loop.inEventLoop()) {
       reply.refuseIfOverloaded();
@@ -152,6 +175,7 @@ final class ClientExchange implements Exchange {
 
   private void answer(Response reply) {
     if (!connection.awaitsResponse(this)) {
+      log();
       reply.release();
       return;
     }
@@ -163,6 +187,7 @@ final class ClientExchange implements Exchange {
       return;
     }
     try {
+      status = reply.status();
       connection.respond(this, reply);
     } catch (OutOfMemoryError e) {
       LOG.warn("closing HTTP connection: out of memory for a response", e);
@@ -174,14 +199,17 @@ final class ClientExchange implements Exchange {
 
   private void beginStream(Response reply, ChunkedResponse answer) {
     if (connection.awaitsResponse(this)) {
+      status = reply.status();
       connection.beginStream(this, reply);
     } else {
+      log();
       answer.onDisconnect();
     }
   }
 
   @Override
   public ResponseStream stream(Response reply) {
+    trace.waitUntilEnd();
     ChunkedResponse chunked = chunkedResponse();
     loop().execute(() -> beginStream(reply, chunked));
     return chunked;
@@ -189,6 +217,7 @@ final class ClientExchange implements Exchange {
 
   @Override
   public PacedResponse streamPaced(Response reply) {
+    trace.waitUntilEnd();
     ChunkedResponse chunked = chunkedResponse();
     beginStream(reply, chunked);
     return new PacedResponse(connection.channel(), chunked, chunks());
@@ -201,7 +230,7 @@ final class ClientExchange implements Exchange {
 
   /// Sends a long response: its body is written by a virtual thread while the client reads it.
   private void sendInPieces(Response reply) {
-    finish(); // it no longer waits for a change
+    free(); // it no longer waits for a change
     boolean compresses = gzip && reply.isCompressible();
     ChunkedResponse answer = chunkedResponse();
     beginStream(compresses ? reply.headerLines(ResponseEncoder.GZIP) : reply, answer);
@@ -215,6 +244,9 @@ final class ClientExchange implements Exchange {
 
   @Override
   public void setPending(PendingResponse answer) {
+    if (answer.waitsByDesign()) {
+      trace.enter(Phase.WAIT);
+    }
     release();
     if (connection.channel().isActive()) {
       waiting = answer;
@@ -242,6 +274,7 @@ final class ClientExchange implements Exchange {
   }
 
   private void notifyOfClose(PendingResponse pending) {
+    log();
     if (ChannelWrites.isClosedByAgent(connection.channel())
         || ChannelWrites.isClosedByAgent(connection.socket())) {
       pending.onClosedByAgent();
@@ -289,6 +322,7 @@ final class ClientExchange implements Exchange {
   }
 
   void buffer(BodyBuffer buffer) {
+    trace.enter(Phase.RECEIVING);
     body = buffer;
   }
 
@@ -405,6 +439,7 @@ final class ClientExchange implements Exchange {
   @SuppressWarnings("CatchingUnchecked") // the client gets a response to every request
   void start() {
     started = true;
+    trace.enter(Phase.EXECUTION);
     if (memory != null) {
       memory.complete();
     }
@@ -421,7 +456,17 @@ final class ClientExchange implements Exchange {
     connection.streamEnded(this);
   }
 
+  /// Ends the exchange after its response was written.
   void finish() {
+    log();
+    free();
+  }
+
+  private void log() {
+    application.finished(this, method, target, status);
+  }
+
+  private void free() {
     waiting = null;
     if (releaseHead != null) {
       releaseHead.run();
@@ -438,8 +483,12 @@ final class ClientExchange implements Exchange {
     if (kept != null && kept.memoryBytes() > MemoryBudget.SMALL_BYTES) {
       kept.discard();
     }
+    // A request that cannot be cancelled is logged when it ends, with the phase that delayed it.
+    if (!started || status != CANCELLED) {
+      log();
+    }
     PendingResponse pending = waiting;
-    finish();
+    free();
     body = kept;
     if (pending != null) {
       notifyOfClose(pending);

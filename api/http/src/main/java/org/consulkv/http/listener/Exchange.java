@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
 
 /// One request and its response. The request comes from a client of this agent or was forwarded by
@@ -14,6 +15,14 @@ import org.consulkv.ports.rpc.RpcPeer;
 ///
 /// Threading: the request's event loop, except [#send], [#stream] and the reader of [#bodyStream].
 public interface Exchange {
+  /// Replaces the status of a request whose connection was closed before its response.
+  int CANCELLED = 0;
+
+  /// Replaces the status of a request that was returned to the agent that forwarded it.
+  int RETRIED = -1;
+
+  RequestTrace trace();
+
   /// The address of the client that sent the request.
   SocketAddress client();
 

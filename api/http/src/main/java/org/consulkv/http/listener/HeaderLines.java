@@ -74,6 +74,15 @@ final class HeaderLines {
     return this;
   }
 
+  /// Adds 16 hexadecimal digits.
+  HeaderLines hex(long value) {
+    reserve(16);
+    for (int shift = 60; shift >= 0; shift -= 4) {
+      bytes[length++] = (byte) Character.forDigit((int) (value >>> shift) & 15, 16);
+    }
+    return this;
+  }
+
   HeaderLines end() {
     return raw(CRLF);
   }

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import org.consulkv.limits.memory.MemoryBudget;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP/1 connection of one client. Requests are answered in the order in which they arrive.
@@ -145,6 +146,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
       current = exchange;
       beginTurn(exchange);
     } else {
+      exchange.trace().enter(Phase.WAIT); // the client has pipelined it, maybe behind a long wait
       queue.add(exchange);
       updateReading();
     }

@@ -11,6 +11,12 @@ public interface PendingResponse {
     return true;
   }
 
+  /// Whether the time until the response is no slowness. False for queries of the engine of
+  /// blocking queries, which separates their wait from their work.
+  default boolean waitsByDesign() {
+    return isForChange();
+  }
+
   /// The client disconnected; no response is needed.
   void onClientDisconnected();
 

@@ -23,7 +23,8 @@ final class RequestDispatcher {
       int headBytes,
       MemoryBudget.@Nullable Transfer memory) {
     RequestHandler handler = handlerFor(connection, application, request);
-    ClientExchange exchange = new ClientExchange(connection, request, handler, headBytes, memory);
+    ClientExchange exchange =
+        new ClientExchange(connection, application, request, handler, headBytes, memory);
     prepareBody(connection, exchange, request);
     return exchange;
   }

@@ -15,4 +15,9 @@ public interface RequestHandlers {
   default RequestHandler openOn(Channel channel, HttpRequest head) {
     return open(head, channel.remoteAddress());
   }
+
+  /// Called at least once after each request, also after one that no handler has seen.
+  ///
+  /// @param status of the response, or [Exchange#CANCELLED]
+  default void finished(Exchange exchange, String method, String target, int status) {}
 }

@@ -42,6 +42,7 @@ public final class Response {
   private static final byte[] CACHE_MISS = "X-Cache: MISS\r\n".getBytes(ISO_8859_1);
   private static final byte[] CACHE_HIT = "X-Cache: HIT\r\nAge: ".getBytes(ISO_8859_1);
 
+  public static final String REQUEST_ID = "X-Consul-Request-Id";
   public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
   private static final String NO_ROOM =
@@ -285,7 +286,7 @@ public final class Response {
     return this;
   }
 
-  /// Omits all headers that the listener adds.
+  /// Also omits the configured headers.
   public Response bare() {
     configured = false;
     return outsideRoutes();

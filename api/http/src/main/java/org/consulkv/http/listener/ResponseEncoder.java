@@ -24,6 +24,7 @@ final class ResponseEncoder {
   static final byte[] GZIP = ascii("Content-Encoding: gzip\r\n");
   private static final byte[] CHUNKED = ascii("Transfer-Encoding: chunked\r\n");
   private static final byte[] VARY = ascii("Vary: Accept-Encoding\r\n");
+  private static final byte[] REQUEST_ID = ascii(Response.REQUEST_ID + ": ");
   private static final byte[] CRLF = ascii("\r\n");
 
   /// Bodies up to this size are copied behind their head, which is cheaper than a second write.
@@ -136,6 +137,7 @@ final class ResponseEncoder {
     if (reply.hasConfiguredHeaders()) {
       head.raw(configuredHeaders);
     }
+    head.raw(REQUEST_ID).hex(exchange.trace().idHigh()).hex(exchange.trace().idLow()).end();
     head.raw(HttpDate.line());
     if (!keepAlive) {
       head.raw(CLOSE);

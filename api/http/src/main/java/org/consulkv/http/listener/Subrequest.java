@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import java.io.InputStream;
 import java.net.SocketAddress;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 
 /// A read without a body that an endpoint makes for its client.
 ///
@@ -14,6 +15,11 @@ public abstract class Subrequest implements Exchange {
 
   protected Subrequest(Exchange client) {
     this.client = client;
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return client.trace();
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.text.Ascii;
+import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.Description;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
@@ -91,6 +92,7 @@ final class OpenApiDocument {
     ObjectNode responses = operation.putObject("responses");
     ObjectNode success = responses.putObject("200").put("description", "Success.");
     declared.responses().forEach(body -> addContent(success, body));
+    addHeader(success, Response.REQUEST_ID);
     declared.headers().forEach(name -> addHeader(success, name));
     declared
         .statuses()

@@ -56,6 +56,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .documentsPermission("operator:write");
     routes
         .at("/v1/operator/raft/transfer-leader")
+        .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("POST", Guard.LEFT_TO_OPERATION, OperatorRoutes::transferLeader)
         .describe("transferLeader", "Make another server the leader", ApiType.LEADER_TRANSFER)
@@ -65,6 +66,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .on("GET", Guard.NONE, request -> request.send(Response.of(404).outsideRoutes()));
     routes
         .at("/v1/operator/raft/checksums")
+        .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on(
             "GET",

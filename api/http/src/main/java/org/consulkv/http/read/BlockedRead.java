@@ -63,6 +63,11 @@ final class BlockedRead<T> implements Reader<ReadResult<T>>, PendingResponse {
   }
 
   @Override
+  public boolean waitsByDesign() {
+    return false;
+  }
+
+  @Override
   public void answerNow() {
     wait.expire();
   }

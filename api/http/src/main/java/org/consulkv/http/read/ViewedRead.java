@@ -19,6 +19,7 @@ import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.ViewedRequests;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.server.engine.blocking.ParkedQuery;
 import org.consulkv.server.engine.log.Consistency;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -128,6 +129,11 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   }
 
   @Override
+  public RequestTrace trace() {
+    return request.exchange().trace();
+  }
+
+  @Override
   public CallerId caller() {
     return request.callerId();
   }
@@ -177,6 +183,11 @@ final class ViewedRead<T> implements ViewReads.Receiver<ReadResult<T>>, PendingR
   @Override
   public boolean isForChange() {
     return options.blocks();
+  }
+
+  @Override
+  public boolean waitsByDesign() {
+    return false;
   }
 
   @Override

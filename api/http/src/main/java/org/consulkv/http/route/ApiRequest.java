@@ -188,6 +188,7 @@ public final class ApiRequest implements Admission {
     Envelope made =
         Envelope.of(effectiveToken(), RequestOrigin.addressOf(this), exchange().loop())
             .auditedBy(audit())
+            .tracedBy(exchange().trace())
             .forwardedBy(api.forwarder().of(this))
             .addressedTo(datacenter())
             .ignoringToken(isEnabled && !checksToken);

@@ -43,7 +43,11 @@ public final class Route {
     HEARTBEAT,
     /// With `?presence`, the request stays open on the agent of its client.
     PRESENCE,
-    /// The request body of a PUT and the response body of a GET are streamed.
+    /// Requests take long by design, so they are never logged as slow.
+    LONG_RUNNING,
+
+    /// The request body of a PUT and the response body of a GET are streamed. The client decides
+    /// how long that takes, so this implies [#LONG_RUNNING].
     STREAMS_BODY,
 
     /// With `?cached`, client agents answer from a view that they follow.

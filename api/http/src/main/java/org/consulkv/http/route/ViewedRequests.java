@@ -1,6 +1,7 @@
 package org.consulkv.http.route;
 
 import org.consulkv.http.request.QueryString;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Forward;
 
@@ -52,6 +53,7 @@ public final class ViewedRequests {
 
   /// Lets a server answer a request that the cache cannot.
   public static void forward(ApiRequest request) {
+    request.exchange().trace().enter(Phase.FORWARDING);
     Forward forward = request.api().forwarder().of(request);
     if (request.api().isServer()) {
       forward.toDatacenter(request.datacenter());

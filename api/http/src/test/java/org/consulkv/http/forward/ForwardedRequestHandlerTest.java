@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.http.audit.AccessLog;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.listener.RequestHandler;
 import org.consulkv.http.listener.Response;
@@ -20,6 +21,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.rpc.RpcMethods;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.routing.router.ReadYourWrites;
+import org.consulkv.telemetry.log.RequestLog;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,8 @@ class ForwardedRequestHandlerTest {
             1 << 10,
             channel::eventLoop,
             new ReadYourWrites(Optional.empty(), new VirtualTime()),
-            new Account(8 << 20))
+            new Account(8 << 20),
+            new AccessLog(RequestLog.NO_WARNINGS))
         .addTo(methods, 1 << 20);
   }
 

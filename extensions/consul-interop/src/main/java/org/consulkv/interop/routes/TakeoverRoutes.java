@@ -81,6 +81,7 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
   public void addTo(Routes routes) {
     routes
         .at("/v1/operator/consul-clients")
+        .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.OPERATOR_READ, this::status)
         .describe(

@@ -45,6 +45,7 @@ import org.consulkv.server.format.json.JsonDecodeException;
 import org.consulkv.server.format.json.SyntaxFields;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
+import org.consulkv.telemetry.log.RequestLog;
 
 /// A client agent with one service, and the product's own anti-entropy, watch of its catalog entry,
 /// choice of servers and retries.
@@ -131,7 +132,7 @@ final class SimulatedAgent {
 
   /// All steps of the operations run on the simulation's thread.
   static Cluster operations(Router router, Optional<Server> server, RpcMethods methods) {
-    var cluster = new Cluster(router, server, methods, _ -> Runnable::run);
+    var cluster = new Cluster(router, server, methods, _ -> Runnable::run, RequestLog.NO_WARNINGS);
     cluster.add(NodeCatalog.OPERATIONS);
     cluster.add(NodeKeyChecks.operations((_, _, _) -> {}));
     return cluster;

@@ -4,6 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ final class DeferredQuery<R> implements ParkedQuery, Waiter<R> {
   @Override
   public CallerId caller() {
     return waiter.caller();
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return waiter.trace();
   }
 
   @Override

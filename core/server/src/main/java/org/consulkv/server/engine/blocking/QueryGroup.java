@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.server.engine.blocking.QueryEvaluator.Evaluation;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
@@ -72,6 +73,10 @@ final class QueryGroup<R> {
   private @Nullable SoftReference<Indexed<R>> shared;
 
   private long sharedIndex;
+
+  /// When the last refresh was scheduled, which ends the wait of those that it answers.
+  private volatile long scheduledNanos;
+
   private volatile @Nullable Executor runner;
   private long queryBytes;
 
@@ -120,6 +125,7 @@ final class QueryGroup<R> {
       return Joined.PASSED;
     }
     engine.admit(member.waiter());
+    member.waiter().trace().enter(RequestTrace.Phase.WAIT);
     Executor executor = member.waiter().executor();
     chain(executor).add(member);
     size++;
@@ -238,6 +244,7 @@ final class QueryGroup<R> {
   }
 
   private void scheduleRefresh() {
+    scheduledNanos = RequestTrace.nowNanos();
     Executor executor = runner;
     if (executor != null) {
       engine.run(executor, this::refreshUnlessNested);
@@ -268,6 +275,7 @@ final class QueryGroup<R> {
   /// Evaluates the query again, delivers the result to the waiters with a lower index, and arms the
   /// watches for the others.
   private void refresh(QueryLength length) {
+    long wokenNanos = scheduledNanos;
     var watches = new WatchSet();
     Snapshot snapshot = beginRefresh();
     Evaluation<R> evaluation;
@@ -297,7 +305,7 @@ final class QueryGroup<R> {
       }
     }
     for (WaiterList<R> chain = passed; chain != null; chain = chain.next) {
-      ResultDelivery.of(engine, chain, result).start();
+      ResultDelivery.of(engine, chain, result, wokenNanos).start();
     }
   }
 
@@ -376,6 +384,7 @@ final class QueryGroup<R> {
 
   /// Delivers the current result to all waiters.
   void expireAll() {
+    long wokenNanos = RequestTrace.nowNanos();
     Indexed<R> result;
     try {
       result = current(QueryLength.LONG);
@@ -384,7 +393,7 @@ final class QueryGroup<R> {
       return;
     }
     for (WaiterList<R> chain = closeForAll(); chain != null; chain = chain.next) {
-      ResultDelivery.of(engine, chain, result).start();
+      ResultDelivery.of(engine, chain, result, wokenNanos).start();
     }
   }
 

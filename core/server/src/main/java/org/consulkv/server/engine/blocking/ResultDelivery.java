@@ -2,6 +2,7 @@ package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,13 +20,16 @@ final class ResultDelivery<R> implements Runnable {
   private final Executor executor;
   private final @Nullable Indexed<R> result;
   private final @Nullable RuntimeException failure;
+  private final long wokenNanos;
   private @Nullable WaitingCall<R> next;
 
   private ResultDelivery(
       BlockingQueries engine,
       WaiterList<R> chain,
       @Nullable Indexed<R> result,
-      @Nullable RuntimeException failure) {
+      @Nullable RuntimeException failure,
+      long wokenNanos) {
+    this.wokenNanos = wokenNanos;
     this.engine = engine;
     this.executor = chain.executor;
     this.next = chain.head;
@@ -33,13 +37,15 @@ final class ResultDelivery<R> implements Runnable {
     this.failure = failure;
   }
 
-  static <R> ResultDelivery<R> of(BlockingQueries engine, WaiterList<R> chain, Indexed<R> result) {
-    return new ResultDelivery<>(engine, chain, result, null);
+  /// @param wokenNanos when the change was noticed, by the clock of traces
+  static <R> ResultDelivery<R> of(
+      BlockingQueries engine, WaiterList<R> chain, Indexed<R> result, long wokenNanos) {
+    return new ResultDelivery<>(engine, chain, result, null, wokenNanos);
   }
 
   static <R> ResultDelivery<R> of(
       BlockingQueries engine, WaiterList<R> chain, RuntimeException failure) {
-    return new ResultDelivery<>(engine, chain, null, failure);
+    return new ResultDelivery<>(engine, chain, null, failure, RequestTrace.nowNanos());
   }
 
   /// Continues on the waiters' executor. If that was shut down, its connections are closed and the
@@ -110,6 +116,7 @@ final class ResultDelivery<R> implements Runnable {
   }
 
   private void answer(Waiter<R> waiter) {
+    waiter.trace().enter(RequestTrace.Phase.EXECUTION, wokenNanos);
     try {
       if (result != null) {
         waiter.answer(result);

@@ -2,6 +2,7 @@ package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.Executor;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.state.Indexed;
 
 /// Receives the result of a blocking query. Exactly one of `answer` and `fail` is called, unless
@@ -14,6 +15,11 @@ public interface Waiter<R> {
   /// for the requests of clients.
   default CallerId caller() {
     return CallerId.SYSTEM;
+  }
+
+  /// The trace in which the wait is separated from the work before and after it.
+  default RequestTrace trace() {
+    return RequestTrace.NONE;
   }
 
   /// Receives the result: on the calling thread if it is available immediately, otherwise on

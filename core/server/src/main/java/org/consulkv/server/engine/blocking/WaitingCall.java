@@ -1,6 +1,7 @@
 package org.consulkv.server.engine.blocking;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.state.Indexed;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class WaitingCall<R> implements ParkedQuery {
   @Override
   public void expire() {
     if (end()) {
+      waiter.trace().enter(Phase.EXECUTION);
       group.leave(this);
       group.engine().ended(waiter.caller(), 1);
       Indexed<R> current;

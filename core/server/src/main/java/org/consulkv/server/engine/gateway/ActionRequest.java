@@ -2,6 +2,7 @@ package org.consulkv.server.engine.gateway;
 
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.ports.AsyncErrors;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.LogErrors;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.QueryOptions;
@@ -38,8 +39,9 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
     CompletableFuture<R> outcome =
         leavesExecutor && !action.isEssential(context)
             ? CompletableFuture.completedFuture(context)
-                .thenComposeAsync(action::run, Thread::startVirtualThread)
-            : runNow(context, history);
+                .thenComposeAsync(
+                    it -> envelope.trace.call(() -> action.run(it)), Thread::startVirtualThread)
+            : envelope.trace.call(() -> runNow(context, history));
     AsyncErrors.whenDone(outcome, (value, failure) -> finish(value, failure, history, startNanos));
   }
 
@@ -57,6 +59,7 @@ final class ActionRequest<R extends @Nullable Object> extends Request {
   /// An action that has started may have had effects, so only two failures allow another attempt.
   private void finish(R value, @Nullable Throwable failure, History history, long startNanos) {
     counters().addBusySince(startNanos);
+    envelope.trace.enter(Phase.EXECUTION);
     if (failure == null) {
       result.complete(value);
     } else if (action.isQuery() && ReservationWait.causeOf(failure) != null) {

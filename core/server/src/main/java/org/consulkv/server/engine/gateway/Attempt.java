@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
@@ -89,6 +90,7 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
   void rerouteOrFail(RuntimeException failure) {
     Reservation reservation = ReservationWait.causeOf(failure);
     Destination next = gateway.routing.afterFailure(this, failure);
+    envelope.trace.enter(next == Destination.HERE ? Phase.EXECUTION : Phase.FORWARDING);
     if (reservation != null) {
       repeatAfter(ReservationWait.start(reservation, gateway.engine().timers()));
     } else if (next == Destination.LEADER_FOR_READ) {
@@ -110,6 +112,7 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
   }
 
   void sendTo(Destination to) {
+    envelope.trace.enter(Phase.FORWARDING);
     boolean isForLeader = to == Destination.LEADER || to == Destination.LEADER_FOR_READ;
     if (isForLeader && gateway.routing.isIsolated() && forward().toOtherServer(this::repeat)) {
       return;
@@ -136,12 +139,15 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
     if (barrier.state() == Future.State.SUCCESS) {
       with(history.withBarrier(barrier.resultNow())).repeat();
     } else {
-      after(barrier, () -> with(history.with(WAITED).withBarrier(barrier.resultNow())).repeat());
+      after(
+          barrier,
+          Phase.READ_BARRIER,
+          () -> with(history.with(WAITED).withBarrier(barrier.resultNow())).repeat());
     }
   }
 
   void repeatAfter(CompletableFuture<?> wait) {
-    after(wait, with(history.with(WAITED))::repeat);
+    after(wait, Phase.QUEUE, with(history.with(WAITED))::repeat);
   }
 
   void repeat() {
@@ -149,11 +155,14 @@ record Attempt(Gateway gateway, Envelope envelope, Admission admission, History 
   }
 
   /// Continues on the executor of the request when a wait has succeeded.
-  void after(CompletableFuture<?> wait, Runnable next) {
+  void after(CompletableFuture<?> wait, Phase phase, Runnable next) {
+    envelope.trace.enter(phase);
     AsyncErrors.whenDone(
         wait,
-        (_, failure) ->
-            envelope.execute(failure == null ? next : () -> rerouteOrFail(unwrap(failure))));
+        (_, failure) -> {
+          envelope.trace.enter(Phase.EXECUTION);
+          envelope.execute(failure == null ? next : () -> rerouteOrFail(unwrap(failure)));
+        });
   }
 
   /// As [#rerouteOrFail], for a failure on another thread.

@@ -5,6 +5,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.RpcPeer;
 import org.consulkv.server.engine.load.CallerLoad;
 import org.consulkv.server.engine.log.Freshness;
@@ -29,6 +30,7 @@ public final class Envelope {
   final CallerId address;
   final Executor executor;
   AuditTrail audit = AuditTrail.NONE;
+  RequestTrace trace = RequestTrace.NONE;
   String datacenter = "";
   private Consumer<Caller> guard = _ -> {};
   @Nullable Forward forward;
@@ -90,6 +92,11 @@ public final class Envelope {
     return this;
   }
 
+  public Envelope tracedBy(RequestTrace phases) {
+    trace = phases;
+    return this;
+  }
+
   /// Lets the gateway choose another agent. Otherwise the request runs here or fails, as suits the
   /// calls of agents, which try other servers by themselves.
   public Envelope forwardedBy(Forward sender) {
@@ -134,6 +141,7 @@ public final class Envelope {
   public Envelope further() {
     Envelope copy =
         of(secret, address, executor).auditedBy(audit).addressedTo(datacenter).guardedBy(guard);
+    copy.trace = trace;
     copy.forward = forward;
     copy.known = known;
     copy.isWrite = isWrite;

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.consulkv.ports.Invariant;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.gateway.Routing.Destination;
 import org.consulkv.server.engine.log.Freshness;
@@ -100,7 +101,7 @@ public final class Gateway {
     CompletableFuture<Void> audited = envelope.audit.start();
     if (audited.state() != Future.State.SUCCESS) {
       new Attempt(this, envelope, admission, History.NONE)
-          .after(audited, () -> admit(envelope, admission));
+          .after(audited, Phase.QUEUE, () -> admit(envelope, admission));
       return;
     }
     try {
@@ -320,6 +321,7 @@ public final class Gateway {
       }
       Invariant.check(history.barrier() != null || !operation.isQuery(), "skipped the barrier");
       envelope.freshness = Objects.requireNonNullElse(history.barrier(), envelope.freshness);
+      envelope.trace.enter(Phase.EXECUTION);
       request.execute(context, history);
     } catch (RuntimeException failure) {
       request.attempt(history).recover(failure);

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.Timers;
 import org.consulkv.server.engine.blocking.BlockingQueries;
 import org.consulkv.server.engine.blocking.BlockingQuery;
@@ -111,6 +112,7 @@ final class ReadRequest<T, R> extends Request {
     private final Reader<R> reader;
     private final Executor executor;
     private final CallerId id;
+    private final RequestTrace trace;
     private final Freshness freshness;
     private final @Nullable ReadRequest<?, R> request;
     private final @Nullable Caller caller;
@@ -139,6 +141,7 @@ final class ReadRequest<T, R> extends Request {
       startNanos = blocks ? 0 : counters.nowNanos();
       reader = request.reader;
       id = caller.id();
+      trace = request.envelope.trace;
       executor = request.envelope.executor;
       this.freshness = freshness;
       boolean isAclDisabled =
@@ -244,6 +247,11 @@ final class ReadRequest<T, R> extends Request {
     @Override
     public CallerId caller() {
       return id;
+    }
+
+    @Override
+    public RequestTrace trace() {
+      return trace;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.ports.ReplicatedLog;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.server.engine.capacity.CommandSize;
 import org.consulkv.server.engine.capacity.MemoryGuard;
 import org.consulkv.server.engine.error.ApiException;
@@ -219,6 +220,7 @@ public final class CommandProposer {
   /// repeat its checks before it proposes, because the state may have changed during the wait.
   public CompletableFuture<Outcome> whenKeysAreFree(
       Command command, CallerId caller, Supplier<CompletableFuture<Outcome>> attempt) {
+    RequestTrace.current().enter(RequestTrace.Phase.QUEUE);
     return queue.afterReservation(caller, CommandCodec.encode(command), attempt);
   }
 
@@ -241,7 +243,8 @@ public final class CommandProposer {
     int cost = CommandCost.of(command, snapshots.get());
     CallerId share = CommandCost.share(command, cost, caller);
     Supplier<CompletableFuture<Outcome>> proposal =
-        () -> queue.propose(share, cost, command, encoded);
+        RequestTrace.propagating(() -> queue.propose(share, cost, command, encoded));
+    RequestTrace.current().enter(RequestTrace.Phase.QUEUE);
     return upgrade.isRequiredFor(command)
         ? requireStateVersion(command.requiredVersion())
             .thenCompose(_ -> wait.call(share, proposal))

@@ -1,5 +1,7 @@
 package org.consulkv.server.engine.log;
 
+import static org.consulkv.ports.RequestTrace.propagating;
+
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -73,7 +75,8 @@ public final class CommandQueue {
   CompletableFuture<Outcome> propose(CallerId caller, int cost, Command command, Bytes encoded) {
     KeyScope scope = KeyScope.of(command);
     if (scope != null) {
-      Supplier<CompletableFuture<Outcome>> proposal = () -> proposeScoped(caller, scope, encoded);
+      Supplier<CompletableFuture<Outcome>> proposal =
+          propagating(() -> proposeScoped(caller, scope, encoded));
       return CommandCost.isStaged(command)
           ? scoped.runSoon(caller, encoded.length(), proposal)
           : scoped.run(caller, 1, encoded.length(), proposal);
@@ -94,13 +97,14 @@ public final class CommandQueue {
   CompletableFuture<Outcome> afterReservation(
       CallerId caller, Bytes command, Supplier<CompletableFuture<Outcome>> proposal) {
     return dependent
-        .run(caller, 1, command.length(), () -> detached(proposal.get()))
+        .run(caller, 1, command.length(), propagating(() -> detached(proposal.get())))
         .thenCompose(CommandQueue::resolved);
   }
 
   /// Proposes a costly command that depends on reserved keys, at a time when none are reserved.
   private CompletableFuture<Outcome> betweenScoped(CallerId caller, Bytes command) {
-    return scoped.run(caller, 1, command.length(), () -> proposeScoped(caller, null, command));
+    return scoped.run(
+        caller, 1, command.length(), propagating(() -> proposeScoped(caller, null, command)));
   }
 
   /// Proposes the command that holds [#scoped]. It uses a turn of its caller, so that a flood gets
@@ -120,12 +124,13 @@ public final class CommandQueue {
     if (scope == null) {
       return log.apply(command);
     }
+    Supplier<CompletableFuture<Outcome>> proposal = propagating(() -> log.apply(command));
     return dependent
         .acquire(CallerId.SYSTEM)
         .thenCompose(slot -> {
           Invariant.check(reserved == null, "two commands reserve keys at the same time");
           reserved = new Reservation(scope, slot);
-          return log.apply(command);
+          return proposal.get();
         });
   }
 
@@ -172,7 +177,7 @@ public final class CommandQueue {
                 : log.apply(encoded);
     int length = encoded.length();
     return cheap
-        .run(caller, cost + length / ROW_BYTES, length, proposal)
+        .run(caller, cost + length / ROW_BYTES, length, propagating(proposal))
         .thenCompose(CommandQueue::resolved);
   }
 
@@ -186,7 +191,7 @@ public final class CommandQueue {
     var outcome = new CompletableFuture<Outcome>();
     var _ =
         place
-            .run(() -> proposeAndPause(proposal, outcome))
+            .run(propagating(() -> proposeAndPause(proposal, outcome)))
             .exceptionally(outcome::completeExceptionally);
     return outcome.thenCompose(CommandQueue::resolved);
   }

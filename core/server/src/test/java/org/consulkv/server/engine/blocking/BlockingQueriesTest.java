@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.RequestTrace;
+import org.consulkv.ports.RequestTrace.Phase;
 import org.consulkv.server.TestServer;
 import org.consulkv.server.engine.blocking.TestQueries.Get;
 import org.consulkv.server.engine.blocking.TestQueries.ListUnder;
@@ -24,6 +26,7 @@ import org.consulkv.state.Snapshot;
 import org.consulkv.state.kv.KvEntry;
 import org.consulkv.state.radix.WatchSet;
 import org.consulkv.state.restore.RestoreCommand;
+import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +57,23 @@ class BlockingQueriesTest {
     loop.run();
     assertThat(values(asker)).containsExactly("2");
     assertNobodyWaits();
+  }
+
+  @Test
+  void theWaitOfATraceEndsWithTheChangeAndNotWithTheAnswer() {
+    node.put("a", "1");
+    queries.ask(Get.of("a"), indexOf("a"), asker);
+    long parked = RequestTrace.nowNanos();
+    Await.until(() -> RequestTrace.nowNanos() - parked > 1_000_000);
+    node.put("a", "2");
+    long changed = RequestTrace.nowNanos();
+    Await.until(() -> RequestTrace.nowNanos() - changed > 1_000_000); // the loop is busy
+
+    loop.run();
+    asker.trace.enter(Phase.SENDING, changed + 1_000_000);
+
+    assertThat(asker.trace.nanosIn(Phase.WAIT)).isPositive();
+    assertThat(asker.trace.nanosIn(Phase.EXECUTION)).isPositive();
   }
 
   @Test

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.state.Indexed;
 
 /// A waiter that keeps its answers.
 final class RecordingWaiter<R> implements Waiter<R> {
   final List<Indexed<R>> answers = new ArrayList<>();
   final List<RuntimeException> failures = new ArrayList<>();
+  final RequestTrace trace = RequestTrace.ofCall();
   private final Executor executor;
 
   private final CallerId caller;
@@ -26,6 +28,11 @@ final class RecordingWaiter<R> implements Waiter<R> {
   @Override
   public CallerId caller() {
     return caller;
+  }
+
+  @Override
+  public RequestTrace trace() {
+    return trace;
   }
 
   @Override

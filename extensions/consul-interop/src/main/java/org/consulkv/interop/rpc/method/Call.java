@@ -22,6 +22,7 @@ import org.consulkv.limits.memory.MemoryBudget;
 import org.consulkv.limits.memory.OutputBudget;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.AuditTrail;
+import org.consulkv.ports.RequestTrace;
 import org.consulkv.ports.rpc.CallAllowance;
 import org.consulkv.ports.rpc.CallAudit;
 import org.consulkv.ports.rpc.RequestGate;
@@ -49,6 +50,7 @@ import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Denial;
 import org.consulkv.server.format.json.JsonType.Writer;
 import org.consulkv.state.Indexed;
+import org.consulkv.telemetry.log.RequestLog;
 import org.jspecify.annotations.Nullable;
 
 /// One call of a Consul agent, on its way through the gateway. Translations read its request, and
@@ -68,16 +70,24 @@ final class Call extends CallRequest implements Admission {
   final RunningCall running = new RunningCall();
   final EventExecutor loop = LOOPS.next();
   private final CallAllowance allowance = CallAllowance.current();
+  private final RequestTrace trace;
   private @Nullable Envelope envelope;
   private @Nullable Admitted admitted;
 
   Call(Methods methods, Method method, ConsulCall sent) {
     super(method, sent);
     this.methods = methods;
+    // Reads wait for changes, and the methods of operators take long by design.
+    trace = method.writes && !method.isForOperators() ? RequestTrace.ofCall() : RequestTrace.NONE;
   }
 
   /// Returns the encoded reply, which fails with an [RpcException].
   RunningCall start() {
+    if (!trace.equals(RequestTrace.NONE)) {
+      RequestLog log = agent().cluster().requestLog();
+      AsyncErrors.whenDone(
+          running, (_, _) -> log.finishCall(trace, method.name, sent.agent().address()));
+    }
     if (isLong()) {
       failWith(CallWorkers.start(address(), () -> attempt(this::begin)));
     } else {
@@ -116,6 +126,7 @@ final class Call extends CallRequest implements Admission {
     Envelope made =
         Envelope.of(secret(), address(), loop)
             .auditedBy(trail)
+            .tracedBy(trace)
             .addressedTo(datacenter())
             .forwardedBy(new CallForwarder(this, agent().router()))
             .ignoringToken(agent().config().acl().enabled() && method.ignoresToken.test(this))
