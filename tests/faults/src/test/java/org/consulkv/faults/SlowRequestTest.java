@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.consulkv.faults.cluster.Cluster;
@@ -59,12 +60,28 @@ class SlowRequestTest {
       assertThat(forwarded).endsWith("slowest_phase=forwarding");
       assertThat(warnings(leader, id, 1).getFirst()).endsWith("slowest_phase=disk");
 
-      follower.client().put("/v1/agent/service/register", "{\"Name\": \"web\"}").reply();
-      Await.until(() ->
-          warnings(leader, "method=catalog.change", 0).stream()
-              .anyMatch(line -> line.endsWith("slowest_phase=disk")));
       FaultyDisk.of(leader).heal();
+
+      awaitSlowAntiEntropy(cluster);
     }
+  }
+
+  /// Repeats the fault, because the writes of agents are logged only once a server has warmed up.
+  private static void awaitSlowAntiEntropy(Cluster cluster) {
+    var services = new AtomicInteger();
+    Await.until(
+        Duration.ofMinutes(2),
+        () -> {
+          Node leader = cluster.leader(); // the slow disk may have made the first one step down
+          String service = "{\"Name\": \"web" + services.incrementAndGet() + "\"}";
+          whilePaused(
+              cluster.others(leader),
+              1,
+              () -> leader.client().put("/v1/agent/service/register", service));
+          return warnings(leader, "method=catalog.change", 0).stream()
+              .anyMatch(line -> line.endsWith("slowest_phase=replication"));
+        },
+        cluster::tails);
   }
 
   private static void whilePaused(List<Node> servers, int clients, Supplier<Answer> request) {

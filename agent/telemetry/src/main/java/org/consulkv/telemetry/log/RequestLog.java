@@ -28,6 +28,9 @@ public final class RequestLog {
   /// The time between two warnings after a burst, and between two reports of suppressed ones.
   static final Duration INTERVAL = Duration.ofSeconds(5);
 
+  /// Agents write by themselves while a cluster forms, when classes are loaded and servers join.
+  static final Duration WARM_UP = Duration.ofSeconds(30);
+
   private static final Logger LOG = LoggerFactory.getLogger("agent");
   private static final Logger CALL_LOG = LoggerFactory.getLogger("agent.server.rpc");
 
@@ -41,12 +44,14 @@ public final class RequestLog {
   private final TokenBucket warnings =
       new TokenBucket(1.0 / INTERVAL.toSeconds(), BURST, RequestTrace.nowNanos());
   private long suppressed;
+  private volatile boolean isWarm;
 
   /// @param threshold returns the current one; zero if no request counts as slow
   public RequestLog(Supplier<Duration> threshold, Runnable countSlow, Timers timers) {
     this.threshold = threshold;
     this.countSlow = countSlow;
     this.timers = timers;
+    timers.after(WARM_UP, () -> isWarm = true);
   }
 
   /// Ends a trace and logs its request. Further calls for the same trace have no effect.
@@ -75,9 +80,13 @@ public final class RequestLog {
   }
 
   /// As [#finish], for a write of an agent. Agents write constantly, so the level is `trace`.
+  /// Ignores those that end during [#WARM_UP].
   ///
   /// @param address of the agent; empty for this one
   public void finishCall(RequestTrace trace, String method, String address) {
+    if (!isWarm) {
+      return;
+    }
     finish(
         trace,
         CALL_LOG,

@@ -123,6 +123,17 @@ class RequestLogTest {
     assertThat(slow).isEqualTo(100);
   }
 
+  @Test
+  void ignoresTheWritesOfAgentsWhileItWarmsUp() {
+    log.finishCall(began(Phase.DISK), "catalog.change", "");
+    assertThat(logged.list).isEmpty();
+
+    time.advance(RequestLog.WARM_UP);
+    log.finishCall(began(Phase.DISK), "catalog.change", "");
+
+    assertThat(details(logged.list.getFirst())).contains("method=catalog.change");
+  }
+
   private RequestTrace began(Phase phase) {
     return new RequestTrace(1, 2, phase, start);
   }

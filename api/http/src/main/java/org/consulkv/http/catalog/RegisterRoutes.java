@@ -41,6 +41,7 @@ public final class RegisterRoutes {
         .with(Route.Trait.REFUSES_NAMESPACES);
     routes
         .at("/v1/catalog/maintenance/{node}")
+        .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
         .describe(
             "setCatalogMaintenance",

@@ -49,6 +49,7 @@ public record OperatorRoutes(ReadHandler reading) {
         .takes(Parameter.STALE, Parameter.CONSISTENT);
     routes
         .at("/v1/operator/raft/peer")
+        .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("DELETE", Guard.LEFT_TO_OPERATION, OperatorRoutes::removePeer)
         .describe("removePeer", "Remove a server from the Raft group")
