@@ -106,7 +106,7 @@ class ClientAgentViewsTest {
   private String answer(TestAgent from, String target, String token) {
     HttpResponse<String> response = send(from, target, token).join();
     Map<String, List<String>> headers = new TreeMap<>(response.headers().map());
-    headers.keySet().removeAll(Set.of("date", "x-cache", "age"));
+    headers.keySet().removeAll(Set.of("date", "x-cache", "age", "x-consul-request-id"));
     headers.remove("content-length"); // the server indents, because it runs with -dev
     return response.statusCode() + " " + headers + " " + response.body().replaceAll("\\s", "");
   }
