@@ -177,8 +177,8 @@ final class Connection {
   int read(byte[] into, int offset, int length) throws IOException {
     try {
       return in.read(into, offset, length);
-    } catch (SocketTimeoutException e) {
-      if (probing) {
+    } catch (IOException e) {
+      if (probing || !(e instanceof SocketTimeoutException)) {
         throw e;
       }
       setReadTimeout(Duration.ZERO);

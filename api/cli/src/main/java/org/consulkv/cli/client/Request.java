@@ -5,9 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.ProxySettings;
@@ -36,7 +40,7 @@ public final class Request {
 
   private long streamBytes;
   private boolean toAgent = true;
-  private @Nullable Duration refusalWait;
+  private Duration refusalWait;
 
   Request(
       ClientConfig config,
@@ -48,6 +52,7 @@ public final class Request {
     this.config = config;
     this.target = target;
     this.timeout = timeout;
+    this.refusalWait = timeout != null ? timeout : Duration.ofSeconds(REFUSAL_WAIT_SECONDS);
     this.usage = usage;
     this.method = method;
     this.path = path;
@@ -111,33 +116,10 @@ public final class Request {
   public Response send() {
     long startNanos = System.nanoTime();
     Response response = follow();
-    while (isRefusal(response) && usage.waitsOutRefusals()) {
-      Duration pause = response.retryAfter();
-      Duration limit =
-          refusalWait != null
-              ? refusalWait
-              : Objects.requireNonNullElse(timeout, Duration.ofSeconds(REFUSAL_WAIT_SECONDS));
-      if (pause.compareTo(limit.minusNanos(System.nanoTime() - startNanos)) > 0) {
-        break;
-      }
-      response.close();
-      usage.noteWait();
-      try {
-        RetryDelay.REAL.pause(pause);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new ClientError(describe() + ": interrupted");
-      }
+    while (response.status() == TOO_MANY_REQUESTS && Refusal.await(this, response, startNanos)) {
       response = follow();
     }
     return response;
-  }
-
-  /// The routes for health also use status 429 for their result, but without `Retry-After`.
-  private boolean isRefusal(Response response) {
-    return response.status() == TOO_MANY_REQUESTS
-        && (!response.header("Retry-After").isEmpty()
-            || !path.matches("/v1/(agent/health/.*|operator/autopilot/(health|state))"));
   }
 
   private Response follow() {
@@ -366,6 +348,50 @@ public final class Request {
   private static void close(@Nullable Connection connection) {
     if (connection != null) {
       connection.close();
+    }
+  }
+
+  /// Waits after status 429. Only a command that gets that status loads this class.
+  private static final class Refusal {
+    /// The routes for health also use the status for their result, but without `Retry-After`.
+    private static final String HEALTH = "/v1/(agent/health/.*|operator/autopilot/(health|state))";
+
+    /// Returns whether to repeat the request; it has then closed the response.
+    static boolean await(Request request, Response response, long startNanos) {
+      String header = response.header("Retry-After");
+      Duration pause = retryAfter(header);
+      if (!request.usage.waitsOutRefusals()
+          || (header.isEmpty() && request.path.matches(HEALTH))
+          || pause.compareTo(request.refusalWait.minusNanos(System.nanoTime() - startNanos)) > 0) {
+        return false;
+      }
+      response.close();
+      request.usage.noteWait();
+      try {
+        RetryDelay.REAL.pause(pause);
+        return true;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ClientError(request.describe() + ": interrupted");
+      }
+    }
+
+    /// The pause that the header `Retry-After` asks for, as seconds or a date; at least a second.
+    private static Duration retryAfter(String text) {
+      long seconds;
+      try {
+        seconds =
+            text.matches("\\d{1,18}")
+                ? Long.parseLong(text)
+                : Instant.now()
+                        .until(
+                            ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME),
+                            ChronoUnit.SECONDS)
+                    + 1;
+      } catch (DateTimeParseException _) {
+        seconds = 1; // Consul sends no such header
+      }
+      return Duration.ofSeconds(Math.max(1, seconds));
     }
   }
 }

@@ -11,11 +11,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -110,25 +105,6 @@ public final class Response implements AutoCloseable {
   /// Returns a header's value, or an empty string if it is missing.
   public String header(String name) {
     return header(headers, name);
-  }
-
-  /// The pause that the header `Retry-After` asks for, as seconds or a date; at least a second.
-  Duration retryAfter() {
-    String text = header("Retry-After");
-    long seconds;
-    try {
-      seconds =
-          text.matches("\\d{1,18}")
-              ? Long.parseLong(text)
-              : Instant.now()
-                      .until(
-                          ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME),
-                          ChronoUnit.SECONDS)
-                  + 1;
-    } catch (DateTimeParseException _) {
-      seconds = 1; // Consul sends no such header
-    }
-    return Duration.ofSeconds(Math.max(1, seconds));
   }
 
   /// Parses the value of `X-Consul-Index`; 0 if it is empty.

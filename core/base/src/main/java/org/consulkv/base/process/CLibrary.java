@@ -3,11 +3,9 @@ package org.consulkv.base.process;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.util.stream.Stream;
 
 /// Finds and calls functions of the C library.
 @SuppressWarnings("restricted")
@@ -21,15 +19,21 @@ public final class CLibrary {
 
   /// Calls a function that returns an `int`, or whose result is not needed.
   ///
+  /// All calls pass six words, of which the function reads those that it declares. Java would
+  /// generate code for each further signature, which delays a command.
+  ///
   /// @param arguments each an `Integer` or a [MemorySegment]
   @CanIgnoreReturnValue
   public static int call(String name, Object... arguments) {
-    MemoryLayout[] layouts =
-        Stream.of(arguments)
-            .map(it -> it instanceof Integer ? ValueLayout.JAVA_INT : ValueLayout.ADDRESS)
-            .toArray(MemoryLayout[]::new);
+    Object[] words = {0L, 0L, 0L, 0L, 0L, 0L};
+    for (int i = 0; i < arguments.length; i++) {
+      words[i] =
+          arguments[i] instanceof MemorySegment memory ? memory.address() : (int) arguments[i];
+    }
+    var word = ValueLayout.JAVA_LONG;
     return (int)
-        call(function(name, FunctionDescriptor.of(ValueLayout.JAVA_INT, layouts)), arguments);
+        call(
+            function(name, FunctionDescriptor.of(word, word, word, word, word, word, word)), words);
   }
 
   /// Calls a function that returns an integer of any size.

@@ -91,7 +91,7 @@ public final class ChildProcesses {
 
   /// As [#start], for the program of a command. It writes to the outputs of this process, inherits
   /// its further descriptors, and may have arguments that are [not UTF-8][RawText]. Only the last
-  /// two need native calls, which take a tenth of a second to prepare.
+  /// two need native calls, which are slow to prepare.
   public static Process startAttached(ProcessBuilder builder) throws IOException {
     List<Integer> descriptors =
         Stream.of(System.getProperty("consul.descriptors", "").split(",", -1))
