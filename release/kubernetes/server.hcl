@@ -32,3 +32,8 @@ telemetry {
 kv_history {
   enabled = true
 }
+
+# The web interface at /ui/, which also explains an outage. It asks for a token.
+ui_config {
+  enabled = true
+}

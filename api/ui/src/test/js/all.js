@@ -10,6 +10,7 @@ import { keyDetailTests } from "./key-details.js";
 import { keyTests } from "./keys.js";
 import { onCallTests } from "./on-call.js";
 import { operatorTests } from "./operator.js";
+import { outageTests } from "./outage.js";
 import { scaleTests } from "./scale.js";
 import { shellTests } from "./shell.js";
 import { start, stop } from "./support/fixture.js";
@@ -28,6 +29,7 @@ describe("web interface", () => {
   describe("service identity", identityTests);
   describe("cluster", clusterTests);
   describe("operator", operatorTests);
+  describe("outage", outageTests);
   describe("every page", shellTests);
   describe("scale", scaleTests);
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { Agent, until } from "./support/agent.js";
-import { downloaded, field, follow, gone, press, row, see, submit } from "./support/browser.js";
+import { downloaded, field, follow, gone, press, row, save, see, submit } from "./support/browser.js";
 import { agent, anonymousTest, browserTest, visit } from "./support/fixture.js";
 
 export function clusterTests() {
@@ -43,7 +43,7 @@ export function clusterTests() {
       await server.put("kv/forwarded", "old");
       await follow(page, "forwarded");
       await field(page, "Value").fill("new");
-      await press(page, "Save");
+      await save(page);
       await until("the new value", async () => (await server.value("forwarded")) === "new");
       server.stop();
       await see(page, "This page may be out of date");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { saved } from "./keys.js";
-import { button, field, follow, press, row, see, submit } from "./support/browser.js";
+import { button, field, follow, press, row, save, see, submit } from "./support/browser.js";
 import { agent, anonymousTest, browserTest, useToken, visit } from "./support/fixture.js";
 
 const changedLines = (scope) => scope.locator("del, ins").allInnerTexts();
@@ -13,7 +13,7 @@ export function historyTests() {
     await visit(page, "kv/past/pool/edit");
     await see(page, "size");
     await field(page, "Value").fill("host: db\nsize: 2");
-    await press(page, "Save");
+    await save(page);
     await saved(page, "past/pool", "host: db\nsize: 2");
     await follow(page, "History");
     await see(versions(page).first(), (await agent.json("acl/token/self")).Description);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { until } from "./support/agent.js";
-import { button, downloaded, field, follow, gone, press, row, see, submit } from "./support/browser.js";
+import { button, downloaded, field, follow, gone, press, row, save, see, submit } from "./support/browser.js";
 import { agent, anonymousTest, browserTest, useToken, visit } from "./support/fixture.js";
 
 const SERF = { Node: "server-1", CheckID: "serfHealth" };
@@ -37,7 +37,7 @@ export function keyDetailTests() {
     await visit(page, "kv/short-lived");
     await field(page, "Value").fill("first");
     await field(page, "TTL").fill("45m");
-    await press(page, "Save");
+    await save(page);
     await see(page, "TTL 45m");
     await agent.put("txn", [{ KV: { Verb: "delete", Key: "short-lived" } }]);
     await see(page, /it was deleted .+ ago/);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { until } from "./support/agent.js";
-import { button, downloaded, field, follow, gone, press, row, see, submit } from "./support/browser.js";
+import { button, downloaded, field, follow, gone, press, row, save, see, submit } from "./support/browser.js";
 import { LARGE_VALUE, addLargeFolder, range } from "./support/data.js";
-import { agent, browserTest, proxy, visit } from "./support/fixture.js";
+import { agent, browserTest, picture, proxy, visit } from "./support/fixture.js";
 
 const MAX_FLAGS = "18446744073709551615";
 
@@ -43,6 +43,7 @@ export function keyTests() {
     assert.equal(await page.locator(".syntax-name").textContent(), "size");
     const address = page.url();
     await field(page, "Value").press("Control+s");
+    await submit(page, "Save");
     await saved(page, `new/${encodeURIComponent("ü ?#%.json")}`, "size: [1] # 日本");
     assert.equal(page.url(), address);
   });
@@ -59,6 +60,7 @@ export function keyTests() {
     assert.deepEqual(await page.locator("del, ins").allInnerTexts(), ["− one", "+ four"]);
     assert.ok(await button(page, "Save").isDisabled());
     await press(page, "Overwrite with mine");
+    await submit(page, "Save");
     await saved(page, "shared", "my\r\ntext");
     assert.ok((await agent.call("GET", "kv/shared")).includes(MAX_FLAGS));
   });
@@ -71,7 +73,7 @@ export function keyTests() {
     await visit(page, "kv/expiring/a/edit");
     await field(page, "Value").fill("second");
     await agent.put("kv-renew/expiring/a?ttl=2h", ""); // wakes no watcher
-    await press(page, "Save");
+    await save(page);
     await saved(page, "expiring/a", "second");
     const expected = ["2h0m0s", "3h0m0s", undefined];
     assert.deepEqual(await ttls("expiring/"), expected);
@@ -103,10 +105,73 @@ export function keyTests() {
     await field(page, "Value").fill("mine");
     await agent.put("kv/race", "theirs");
     await field(page, "Value").press("Control+s");
+    await submit(page, "Save");
     await see(page, "+ theirs");
     assert.equal(await agent.value("race"), "theirs");
     await press(page, "Use their version");
     assert.equal(await field(page, "Value").inputValue(), "theirs");
+  });
+
+  browserTest("lists the start of each value and its last change", async (page) => {
+    await agent.put("kv/listed/large", LARGE_VALUE);
+    await agent.put("kv/listed/raw", Uint8Array.of(0, 255));
+    await agent.put("kv/listed/sub/a", "");
+    await agent.put("kv/listed/text", "<b>one</b>\ntwo");
+    await visit(page, "kv/listed/");
+    await see(row(page, "text"), "<b>one</b> two");
+    await see(row(page, "text"), /\d s ago/);
+    await see(row(page, "text"), (await agent.json("acl/token/self")).Description);
+    assert.match(await row(page, "text").locator("time").getAttribute("title"), /^\d{4}-\d\d-\d\d [\d:]{8} UTC/);
+    await see(row(page, "raw"), "binary");
+    assert.ok((await agent.call("GET", "internal/ui/folder?prefix=listed/")).length < 2000);
+    await picture(page, "list");
+  });
+
+  browserTest("shows the difference before it saves, and records a message", async (page) => {
+    await agent.put(`kv/reasoned?ttl=1h&flags=${MAX_FLAGS}`, "host: db\nsize: 20");
+    await visit(page, "kv/reasoned/edit");
+    await see(page, "size");
+    await field(page, "Value").fill("host: db\nsize: 40 # ü");
+    await press(page, "Save");
+    await field(page, "Message").fill("More connections");
+    assert.deepEqual(await page.locator("dialog :is(del, ins)").allInnerTexts(), ["− size: 20", "+ size: 40 # ü"]);
+    await picture(page, "save");
+    await agent.put("kv/reasoned-too", "a neighbour is no conflict");
+    await submit(page, "Save");
+    await see(page, /^Saved$/);
+    assert.equal(await agent.value("reasoned"), "host: db\nsize: 40 # ü");
+    assert.equal((await agent.json("kv-history/reasoned"))[0].Message, "More connections");
+    assert.match(await agent.call("GET", "kv/reasoned?details"), new RegExp(`${MAX_FLAGS}.*1h0m0s`, "s"));
+
+    await field(page, "Value").fill("mine");
+    await press(page, "Save");
+    await field(page, "Message").fill("Too late");
+    await agent.put("kv/reasoned", "theirs");
+    await submit(page, "Save");
+    await see(page, "Not saved");
+    assert.equal(await agent.value("reasoned"), "theirs");
+    await press(page, "Use their version");
+
+    await visit(page, "kv/reasoned-new/edit");
+    await field(page, "Value").fill("first");
+    await save(page, { Message: "Created" });
+    await saved(page, "reasoned-new", "first");
+  });
+
+  browserTest("names the number of keys that it deletes, and whether that can be undone", async (page, test) => {
+    await addLargeFolder(agent, "doomed/below/", 120);
+    await visit(page, "kv/doomed/");
+    await press(page, "Delete");
+    await see(page, "the folder with 120 keys");
+    await see(page, "You can roll it back");
+    assert.equal(await page.getByText("cannot be undone").count(), 0);
+    await picture(page, "delete");
+    await press(page, "Cancel");
+    await page.route("**/v1/kv-history/**", (route) => route.fulfill({ status: 400, body: "History is disabled" }));
+    test.after(() => page.unrouteAll());
+    await press(page, "Delete");
+    await see(page, "It cannot be undone");
+    await press(page, "Cancel");
   });
 
   browserTest("asks before it leaves unsaved changes", async (page) => {

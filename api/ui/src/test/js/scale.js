@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { saved } from "./keys.js";
-import { downloaded, field, press, row, see, submit } from "./support/browser.js";
+import { downloaded, field, press, row, save, see, submit } from "./support/browser.js";
 import { LARGE_VALUE, addLargeCatalog, addLargeFolder } from "./support/data.js";
 import { agent, browserTest, visit } from "./support/fixture.js";
 
@@ -16,7 +16,7 @@ export function scaleTests() {
     await see(page, "line 9999");
     await assertSmall(page);
     await page.keyboard.press("Enter");
-    await press(page, "Save");
+    await save(page);
     await saved(page, "large.json", `${LARGE_VALUE}\n`);
   });
 

@@ -2,7 +2,7 @@ import axe from "axe-core";
 import assert from "node:assert/strict";
 import { saved } from "./keys.js";
 import { until } from "./support/agent.js";
-import { field, gone, press, see } from "./support/browser.js";
+import { field, gone, press, save, see } from "./support/browser.js";
 import { range } from "./support/data.js";
 import { agent, browserTest, pages, proxy, visit } from "./support/fixture.js";
 
@@ -139,7 +139,7 @@ export function shellTests() {
     for (const tab of tabs) await see(tab, "This key does not exist");
     await until("exactly three blocking queries", () => proxy.blocking.size === 3);
     await field(page, "Value").fill("seen everywhere");
-    await press(page, "Save");
+    await save(page);
     await saved(page, "tabs", "seen everywhere");
     for (const tab of tabs) await see(tab, "seen everywhere");
     await Promise.all(tabs.slice(1).map((tab) => tab.close()));

@@ -33,3 +33,8 @@ snapshot_agent {
 kv_history {
   enabled = true
 }
+
+# The web interface at /ui/, which also explains an outage. It asks for a token.
+ui_config {
+  enabled = true
+}

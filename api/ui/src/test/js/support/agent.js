@@ -10,6 +10,7 @@ export const MANAGEMENT = randomUUID();
 export const TIMEOUT_MILLIS = 90_000;
 export const REPOSITORY = fileURLToPath(new URL("../../../../../..", import.meta.url));
 const THRESHOLDS = 'health_thresholds { services { fragile = "50%" } }';
+process.setMaxListeners(50); // each agent is stopped at the exit
 
 /** Waits until the condition returns something true without throwing. */
 export async function until(what, condition) {
@@ -33,6 +34,8 @@ export async function listen(server) {
 export class Agent {
   #process;
   #reservation;
+  /** The warnings and errors of the process. */
+  log = "";
 
   async start(flags = ["-dev", "-node=server-1", "-hcl", THRESHOLDS]) {
     this.#reservation = spawn("python3", [`${REPOSITORY}tests/testkit/ports.py`]);
@@ -49,8 +52,9 @@ export class Agent {
         default_policy = "deny"
         tokens { initial_management = "${MANAGEMENT}" agent = "${MANAGEMENT}" }
       }`;
-    const options = { stdio: ["ignore", "ignore", "inherit"] };
+    const options = { stdio: ["ignore", "pipe", "inherit"] };
     this.#process = spawn(`${REPOSITORY}consul`, ["agent", "-log-level=warn", "-hcl", config, ...flags], options);
+    this.#process.stdout.on("data", (text) => (this.log += text));
     process.on("exit", () => this.stop());
     return this;
   }

@@ -35,6 +35,12 @@ export async function submit(page, action, values = {}) {
   await press(dialog, action);
 }
 
+/** Saves the key in the editor, and confirms the difference. */
+export async function save(page, values) {
+  await press(page, "Save");
+  await submit(page, "Save", values);
+}
+
 /** Returns the path of the file that the action downloads. */
 export async function downloaded(page, action) {
   const [download] = await Promise.all([page.waitForEvent("download"), action()]);

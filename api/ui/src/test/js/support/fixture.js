@@ -65,6 +65,9 @@ export function browserTest(name, body, { anonymous = false } = {}) {
   });
 }
 
+/** Leaves a picture for a person to look at. */
+export const picture = (page, name) => page.screenshot({ path: `${REPOSITORY}api/ui/target/pictures/${name}.png` });
+
 export const anonymousTest = (name, body) => browserTest(name, body, { anonymous: true });
 
 /** Logs the tab of an anonymous test in, before it opens its first page. */

@@ -60,7 +60,12 @@ class DoctorOnAgentsTest {
 
       cluster.stop(others.get(1));
       Await.until(() -> doctor(client).contains("1 of 3 voters answered"));
-      assertThat(doctor(first)).contains("s2 at 127.0.0.1:", "s3 at 127.0.0.1:");
+      for (TestAgent asked : List.of(first, client)) {
+        assertThat(doctor(asked))
+            .containsOnlyOnce("s2 at 127.0.0.1:")
+            .containsOnlyOnce("s3 at 127.0.0.1:")
+            .doesNotContain("NOT EXAMINED", "vitals", "/127.0.0.1");
+      }
     }
   }
 
@@ -172,6 +177,20 @@ class DoctorOnAgentsTest {
           .tokens()
           .set(AgentTokens.Kind.DNS, secured.token(SecuredServer.READ_ONLY).secret());
       assertThat(doctor(agent, token)).doesNotContain("[dns-token]", "[agent-token]");
+    }
+  }
+
+  @Test
+  void revealsNothingThatTheCallerCouldNotRead() throws IOException {
+    try (var secured =
+        new SecuredServer(
+            true,
+            "http_config { block_endpoints = [\"/v1/agent/vitals\", \"/v1/operator/vitals\"] }")) {
+      assertThat(doctor(secured.agent, "-token=" + SecuredServer.MANAGEMENT))
+          .contains("Endpoint is blocked", "[no-failure-tolerance]")
+          .doesNotContain("[no-encryption]", "Pass a token");
+      assertThat(doctor(secured.agent)).startsWith("1 NOT EXAMINED").doesNotContain("WARNING");
+      assertThat(doctor(secured.agent, "-ignore=typo")).contains("-ignore must be one of");
     }
   }
 

@@ -57,6 +57,19 @@ class RouteTest {
   }
 
   @Test
+  void saysHowToEnableTheWebInterface() throws IOException {
+    try (RunningApi api = new RunningApi("ui_config { enabled = false }");
+        RawClient client = api.client()) {
+      for (String path : List.of("/ui", "/ui/", "/ui/dc1/services")) {
+        Answer answer = client.get(path).answer();
+        assertThat(answer.status()).isEqualTo(404);
+        assertThat(answer.text()).contains("ui_config { enabled = true }");
+      }
+      assertThat(client.get("/uix").answer().text()).isEmpty();
+    }
+  }
+
+  @Test
   void refusesBlockedEndpointsAndForbiddenWriters() throws IOException {
     try (RunningApi api =
             new RunningApi(

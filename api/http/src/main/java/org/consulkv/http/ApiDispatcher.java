@@ -30,6 +30,10 @@ import org.consulkv.routing.acl.Authenticator;
 ///
 /// Threading: thread-safe.
 public final class ApiDispatcher implements RequestHandlers {
+  private static final String UI_IS_OFF =
+      "The web interface is off. To enable it, add ui_config { enabled = true } to the"
+          + " configuration of this agent or -ui to its options, and restart it.\n";
+
   private final ApiConfig config;
   private final LazyRoutes routes;
   private final Api api;
@@ -137,6 +141,12 @@ public final class ApiDispatcher implements RequestHandlers {
     }
     if (config.ui().enabled() && path.startsWith(ui) && !path.startsWith("/v1/")) {
       return uiFiles.open(method, path.substring(ui.length()), headers.get("If-None-Match", ""));
+    }
+    if (!config.ui().enabled()
+        && (path + "/").startsWith(ui)
+        && !path.startsWith("/v1/")
+        && !path.equals("/")) {
+      return answer(Response.text(404, UI_IS_OFF).outsideRoutes());
     }
     if (!path.equals("/")) {
       return answer(

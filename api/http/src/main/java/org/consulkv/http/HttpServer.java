@@ -8,6 +8,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
@@ -37,6 +38,7 @@ import org.consulkv.http.catalog.RegisterRoutes;
 import org.consulkv.http.coordinate.CoordinateRoutes;
 import org.consulkv.http.diagnostics.DiagnosticsRoutes;
 import org.consulkv.http.diagnostics.DoctorRoutes;
+import org.consulkv.http.doctor.FindingsRoute;
 import org.consulkv.http.event.EventRoutes;
 import org.consulkv.http.forward.ForwardedRequestHandler;
 import org.consulkv.http.forward.RequestForwarder;
@@ -231,11 +233,14 @@ public final class HttpServer implements AutoCloseable {
         new BodyDecoder(
             WorkerThreads.of("decode", WorkerThreads.FOR_REQUESTS),
             MemoryPlan.PROCESS.openRequests());
-    return new ApiDispatcher(
-        new Api(config, gateway, forwarder, access, bodies, agent.server().isPresent()),
-        routes(agent, config, reading, mayBlock),
-        audit,
-        new AccessLog(agent.cluster().requestLog()));
+    var dispatcher = new CompletableFuture<ApiDispatcher>();
+    dispatcher.complete(
+        new ApiDispatcher(
+            new Api(config, gateway, forwarder, access, bodies, agent.server().isPresent()),
+            routes(agent, config, reading, mayBlock, dispatcher),
+            audit,
+            new AccessLog(agent.cluster().requestLog())));
+    return dispatcher.join();
   }
 
   /// Only servers have a port for calls, so other agents have nothing to verify.
@@ -247,8 +252,13 @@ public final class HttpServer implements AutoCloseable {
         .orElse(claimed);
   }
 
+  /// @param dispatcher of these routes; complete before the first request
   private static LazyRoutes routes(
-      Agent agent, ApiConfig config, ReadHandler reading, Executor mayBlock) {
+      Agent agent,
+      ApiConfig config,
+      ReadHandler reading,
+      Executor mayBlock,
+      CompletableFuture<ApiDispatcher> dispatcher) {
     var kv =
         new KvRoutes(
             reading,
@@ -268,6 +278,7 @@ public final class HttpServer implements AutoCloseable {
         () -> {
           Routes routes = kvAndStatus.get();
           addRemaining(agent, config, reading, mayBlock, routes);
+          new FindingsRoute(dispatcher.join()::open).addTo(routes);
           routes.measure(agent.metrics(), config.nodeName());
           ExcludedEndpoints.addTo(routes);
           return routes;

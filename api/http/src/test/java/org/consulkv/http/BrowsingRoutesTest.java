@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.consulkv.http.listener.RawClient;
 import org.consulkv.http.listener.RawClient.Answer;
+import org.consulkv.state.kv.KvTable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,19 @@ class BrowsingRoutesTest {
     Answer answer = get(api, RunningApi.MANAGEMENT, "folder?offset=" + offset);
     assertThat(answer.status()).isEqualTo(400);
     assertThat(answer.text()).contains("offset");
+  }
+
+  @Test
+  void showsOnlyTheStartOfEachValueAndItsLastChange() throws IOException {
+    put("/v1/kv/b/long", "x".repeat(400_000));
+    try {
+      JsonNode row = json(RunningApi.MANAGEMENT, "folder?prefix=b/").path("Rows").path(0);
+      assertThat(row.path("Preview").asText()).isEqualTo("x".repeat(100) + "…");
+      assertThat(row.path("Last").path("Index").asLong())
+          .isEqualTo(api.store.snapshot().lastIndex(KvTable.TABLE));
+    } finally {
+      put("/v1/txn", "[{\"KV\": {\"Verb\": \"delete\", \"Key\": \"b/long\"}}]");
+    }
   }
 
   @Test

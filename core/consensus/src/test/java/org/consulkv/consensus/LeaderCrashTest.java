@@ -165,7 +165,7 @@ class LeaderCrashTest {
   private RpcMethods.RpcHandler observed(String id, String method, RpcMethods.RpcHandler handler) {
     return request -> {
       if (method.equals("raft.vote") && refusesPreVotes && isPreVote(request)) {
-        throw RpcMethods.missing(method, "");
+        throw RpcMethods.missing("");
       }
       CompletableFuture<Bytes> answer = handler.answer(request);
       if (method.equals(CrashDetector.METHOD)) {

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class RpcCall extends CompletableFuture<Bytes> {
   }
 
   void fail(Reason reason, String error, @Nullable Throwable cause) {
-    fail(new RpcException(reason, method + " on " + to + ": " + error, cause));
+    fail(new RpcException(reason, "call to " + AddressFormat.hostPort(to) + ": " + error, cause));
   }
 
   void fail(RpcException error) {

@@ -135,9 +135,8 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
             call,
             methods.permits(caller, method)
                 ? new RpcException(
-                    Reason.REFUSED,
-                    "the request to " + method + " is longer than " + limitBytes + " bytes")
-                : refusal(caller, method));
+                    Reason.REFUSED, "the request is longer than " + limitBytes + " bytes")
+                : refusal(caller));
         stopIfAnonymousAndDone(context);
       }
     }
@@ -182,7 +181,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
             .addKeyValue("address", context.channel().remoteAddress())
             .log("refused an RPC that requires the certificate of a server");
       }
-      fail(context, call, refusal(caller, method));
+      fail(context, call, refusal(caller));
     }
     stopIfAnonymousAndDone(context);
   }
@@ -194,10 +193,10 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
   }
 
   /// The error for a call that the caller's role does not permit. Another server may accept it.
-  static RpcException refusal(CallerRole caller, String method) {
+  static RpcException refusal(CallerRole caller) {
     return caller == CallerRole.ANONYMOUS
         ? new RpcException(Reason.UNREACHABLE, CallerRole.CERTIFICATE_REQUIRED)
-        : RpcMethods.missing(method, ", or it requires the certificate of a server");
+        : RpcMethods.missing(", or it requires the certificate of a server");
   }
 
   private void stopIfAnonymousAndDone(ChannelHandlerContext context) {
@@ -299,8 +298,7 @@ final class ServerCallHandler extends SimpleChannelInboundHandler<CallMessage.In
     CallMemory.Connection.Call allowance = account.new Call(request.memoryBytes());
     CompletableFuture<Bytes> answer;
     try {
-      RpcHandler handler =
-          methods.handler(method).orElseThrow(() -> RpcMethods.missing(method, ""));
+      RpcHandler handler = methods.handler(method).orElseThrow(() -> RpcMethods.missing(""));
       Optional<EventLoop> loop =
           caller == CallerRole.SERVER
               ? Optional.of(context.channel().eventLoop())

@@ -95,8 +95,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private void run(
       ChannelHandlerContext context, String method, RequestStream in, ResponseStream out) {
     try (var _ = admit(method)) {
-      RpcStreamHandler handler =
-          methods.stream(method).orElseThrow(() -> RpcMethods.missing(method, ""));
+      RpcStreamHandler handler = methods.stream(method).orElseThrow(() -> RpcMethods.missing(""));
       var _ =
           peer.calls(() -> {
             handler.answer(in, out);
@@ -124,7 +123,7 @@ final class ServerStreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private FairQueue.Slot admit(String method) {
     if (!methods.permits(caller, method)) {
-      throw ServerCallHandler.refusal(caller, method);
+      throw ServerCallHandler.refusal(caller);
     }
     return streams.await(CallerId.ofAddress(peer.ip()));
   }

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import javax.net.ssl.SSLSocket;
+import org.consulkv.base.text.AddressFormat;
 import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class StreamCall extends InputStream {
       throw e;
     } catch (IOException | RuntimeException e) {
       socket.close();
-      throw lost(method + " on " + to, e);
+      throw lost("the call to " + AddressFormat.hostPort(to), e);
     }
   }
 

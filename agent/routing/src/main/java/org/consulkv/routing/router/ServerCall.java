@@ -14,11 +14,12 @@ import org.consulkv.ports.rpc.RpcException;
 import org.consulkv.routing.router.ServerSelector.Choice;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.engine.error.LogErrors;
+import org.jspecify.annotations.Nullable;
 
 /// A call to any server of a datacenter. If a server does not answer, the next one is tried at
 /// once. After all have failed, the call waits before it is retried.
 final class ServerCall extends RetryingCall<Bytes> {
-  static final String NO_SERVERS = "No known Consul servers";
+  private static final String NO_SERVERS = "No known Consul servers";
 
   /// A server that takes longer without a reason becomes the last choice.
   private static final Duration SLOW = Duration.ofSeconds(1);
@@ -34,6 +35,8 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   /// Whether a server has answered that it needs a leader.
   private boolean lacksLeader;
+
+  private @Nullable RpcException lastFailure;
 
   ServerCall(Router router, String datacenter, RoutedCall routedCall) {
     super(router, routedCall);
@@ -65,8 +68,24 @@ final class ServerCall extends RetryingCall<Bytes> {
     }
     hasReached = false;
 
-    String noServers = remote ? Router.NO_PATH : NO_SERVERS;
-    retryOrFail(lacksLeader ? LogErrors.NO_LEADER : noServers, ErrorKind.REFUSED, null);
+    retryOrFail(
+        unanswered(remote, lacksLeader, choices.isEmpty() ? null : lastFailure),
+        ErrorKind.REFUSED,
+        null);
+  }
+
+  /// Says why no server of a datacenter has answered a call.
+  ///
+  /// @param lacksLeader whether a server has answered that it needs a leader
+  /// @param last null if this agent knows no server that is alive
+  static String unanswered(boolean remote, boolean lacksLeader, @Nullable RpcException last) {
+    if (lacksLeader) {
+      return LogErrors.NO_LEADER;
+    }
+    if (remote) {
+      return Router.NO_PATH;
+    }
+    return last == null ? NO_SERVERS : "rpc error: no server answered: " + text(last);
   }
 
   private void send(CompletableFuture<Bytes> call, Choice choice) {
@@ -99,6 +118,7 @@ final class ServerCall extends RetryingCall<Bytes> {
 
   @Override
   void attemptFailed(RpcException failure) {
+    lastFailure = failure;
     lacksLeader |= failure.reason() == RpcException.Reason.NO_LEADER;
 
     if (!remote && failure.reason() == RpcException.Reason.NO_LEADER) {

@@ -31,7 +31,9 @@ final class StreamingCall {
           case Destination.Datacenter(String datacenter) -> router.rpc(datacenter);
         };
     Body body = new Body(request);
+    boolean lacksLeader = false;
     for (int attempts = 0; ; attempts++) {
+      RpcException last = null;
       for (InetSocketAddress target : targets(destination)) {
         try {
           return rpc.exchange(target, method, body);
@@ -40,6 +42,8 @@ final class StreamingCall {
           if (!notExecuted || !body.isWhole()) {
             throw toApiException(e);
           }
+          last = e;
+          lacksLeader |= e.reason() == Reason.NO_LEADER;
         }
       }
       CompletableFuture<Void> pause = new CompletableFuture<>();
@@ -49,7 +53,11 @@ final class StreamingCall {
               ? router.retryForLeader(sinceNanos, next)
               : router.retryForServer(attempts, sinceNanos, next);
       if (!waits) {
-        throw unreachable(destination);
+        throw destination instanceof Destination.Datacenter(String datacenter)
+            ? new ApiException(
+                ErrorKind.REFUSED,
+                ServerCall.unanswered(router.isRemote(datacenter), lacksLeader, last))
+            : new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
       }
       pause.join();
     }
@@ -101,14 +109,6 @@ final class StreamingCall {
       case NO_LEADER -> new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER, failure);
       case LOST -> new ApiException(ErrorKind.UNKNOWN_OUTCOME, message, failure);
       case REFUSED, UNREACHABLE -> new ApiException(ErrorKind.REFUSED, message, failure);
-    };
-  }
-
-  private static ApiException unreachable(Destination destination) {
-    return switch (destination) {
-      case Destination.Leader() -> new ApiException(ErrorKind.NO_LEADER, LogErrors.NO_LEADER);
-      case Destination.Datacenter(String _) ->
-          new ApiException(ErrorKind.REFUSED, ServerCall.NO_SERVERS);
     };
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.limits.caller.CallerId;
+import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.rpc.RpcException.Reason;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -207,6 +208,26 @@ class RouterTest {
     cluster.time.advance(Duration.ofSeconds(1));
 
     assertThat(answer.join()).contains(Bytes.utf8("s2"));
+  }
+
+  @Test
+  void claimsToKnowNoServerOnlyIfNoneIsAlive() {
+    cluster.server("s2", "dc1");
+    cluster.fails("s2", Reason.LOST);
+    assertThat(errorOfACall()).isEqualTo("rpc error: no server answered: as the test says");
+    cluster.fails("s2", Reason.NO_LEADER);
+    assertThat(errorOfACall()).isEqualTo("No cluster leader");
+    cluster.dead("s2");
+    assertThat(errorOfACall()).isEqualTo("No known Consul servers");
+  }
+
+  private String errorOfACall() {
+    CompletableFuture<String> error =
+        router
+            .toServer(cluster.routedCall(true))
+            .handle((_, failure) -> AsyncErrors.cause(failure).getMessage());
+    cluster.time.advance(FakeCluster.HOLD);
+    return error.getNow("no answer");
   }
 
   @Test

@@ -14,6 +14,7 @@ import org.consulkv.server.engine.error.ApiException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class StreamingCallTest {
@@ -61,6 +62,22 @@ class StreamingCallTest {
   void rewindsTheRequestForTheNextServer(Reason reason) throws IOException {
     firstServerFails(reason, true);
     assertThat(send(rewindableStream("all of it"))).isEqualTo("all of it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NO_LEADER, No cluster leader",
+    "UNREACHABLE, rpc error: no server answered: not yet"
+  })
+  void saysWhyTheServersThatItKnowsDidNotAnswer(Reason reason, String expected) {
+    Router router = cluster.router(1, 10);
+    cluster.streams =
+        (_, _) -> {
+          cluster.time.advance(FakeCluster.HOLD);
+          throw new RpcException(reason, "not yet");
+        };
+    assertThatThrownBy(() -> router.exchange(router.anyServer(), "long", rewindableStream("")))
+        .hasMessage(expected);
   }
 
   @Test

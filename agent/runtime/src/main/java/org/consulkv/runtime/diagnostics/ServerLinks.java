@@ -177,9 +177,11 @@ public record ServerLinks(
     return port <= 0xffff ? port : 0;
   }
 
+  /// Leaves out the address, which the caller names.
   private static String reason(Throwable failure) {
     Throwable cause = AsyncErrors.cause(failure);
-    return Objects.requireNonNullElse(cause.getMessage(), "the connection failed");
+    return Objects.requireNonNullElse(cause.getMessage(), "the connection failed")
+        .replaceFirst("^call to \\S+: ", "");
   }
 
   private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consulkv.base.text.AddressFormat;
@@ -24,6 +25,7 @@ import org.consulkv.membership.pool.ClusterMembership;
 import org.consulkv.membership.pool.VerifiedServers;
 import org.consulkv.ports.SystemHeap;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.rpc.CallerRole;
 import org.consulkv.ports.rpc.RequestGate;
 import org.consulkv.ports.rpc.RpcClient;
@@ -77,6 +79,7 @@ public record ServerNode(
     CompletableFuture<LogTasks> logTasks,
     Optional<ScheduledSnapshots> snapshots,
     LeaderContactMetrics leaderContact,
+    PeriodicTask majorityLog,
     GracefulShutdown shutdown)
     implements AutoCloseable {
   /// The tasks that start when the log is open.
@@ -148,7 +151,8 @@ public record ServerNode(
         new RequestLimiter(() -> reloadable.limits().requests(), dependencies.clock(), metrics);
     Server server = server(config, dependencies, metrics, pool, store, log, clusterRpc, limit);
     rollback.add(server::close);
-    ConditionLog.start(server.conditions(), WorkerThreads.of("condition-log", 1));
+    Executor conditionLog = WorkerThreads.of("condition-log", 1);
+    ConditionLog.start(server.conditions(), conditionLog);
     extend.accept(server);
     metrics.counter(CounterMetric.RAFT_STATE_FOLLOWER).add(1);
     log.log()
@@ -189,6 +193,7 @@ public record ServerNode(
             logTasks,
             snapshots(config, dependencies, metrics, server),
             LeaderContactMetrics.start(server, metrics, dependencies.timers()),
+            MajorityLog.start(server, servers, dependencies.timers(), conditionLog),
             new GracefulShutdown(server, gate, dependencies.timers()));
     rollback.add(node::stopTasks);
     return node;
@@ -382,6 +387,7 @@ public record ServerNode(
   private void stopTasks() {
 
     leaderContact.close();
+    majorityLog.close();
     snapshots.ifPresent(ScheduledSnapshots::close);
     // RunningAgent.awaitStart reports a failure.
     var _ =

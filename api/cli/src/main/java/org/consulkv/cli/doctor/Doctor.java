@@ -1,25 +1,33 @@
 package org.consulkv.cli.doctor;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Locale;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonWriter;
 
-/// `consul doctor`.
+/// `consul doctor`. The agent finds the problems, as it does for the web interface. The command
+/// itself only explains why an agent does not answer.
 public final class Doctor extends ClientCommand {
-  /// Longer than an agent waits for servers, so that its own explanation arrives.
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  /// Longer than an agent takes for an examination, so that its own explanation arrives.
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final int WIDTH = 100;
+  private static final String EXPIRED = "certificate-expires";
 
   private final OutputFormat format = outputFormat();
   private final Flag ignore =
@@ -57,26 +65,116 @@ public final class Doctor extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    var report = new Report(ignored());
-    new Examination(client.withTimeout(TIMEOUT), report)
-        .run()
-        .ifPresent(facts -> new Diagnosis(facts, report).run());
+    JsonObject report = examine(client.withTimeout(TIMEOUT));
     terminal.print(
         format.isJson()
-            ? JsonWriter.indented(report.json(), "    ")
-            : Color.report(report.text(), terminal));
-    return report.exitCode();
+            ? JsonWriter.indented(report, "    ")
+            : Color.report(text(report), terminal));
+    if (!report.list("Findings").isEmpty()) {
+      return ExitCode.PROBLEMS;
+    }
+    // An incomplete examination never counts as a success.
+    return report.list("NotExamined").isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private Set<Problem> ignored() {
-    List<String> known = Stream.of(Problem.values()).map(Problem::id).toList();
-    for (String id : ignore.all()) {
-      if (!known.contains(id)) {
-        throw new CommandError("Error! -ignore must be one of: " + String.join(", ", known));
+  private JsonObject examine(Client client) {
+    Request request = client.get("/v1/internal/doctor");
+    ignore.all().forEach(id -> request.param("ignore", id));
+    try (Response response = request.send()) {
+      if (response.status() == 200
+          && response.json() instanceof JsonObject report
+          && report.has("Findings")) {
+        return report;
       }
+      String error =
+          response.status() == 200 ? "the response is not a report" : response.unexpected().text();
+      int invalid = error.indexOf("ignore must be");
+      if (invalid >= 0) {
+        throw new CommandError("Error! -" + error.substring(invalid).replaceFirst("\\)$", ""));
+      }
+      return unanswered(error, response.status());
+    } catch (ClientError e) {
+      return unanswered(e.text(), 0);
     }
-    return Stream.of(Problem.values())
-        .filter(problem -> ignore.all().contains(problem.id()))
-        .collect(Collectors.toSet());
+  }
+
+  /// @param status 0 if there was no response
+  private JsonObject unanswered(String error, int status) {
+    JsonObject expiry =
+        new JsonObject()
+            .put("ID", EXPIRED)
+            .put("Severity", "critical")
+            .put("Summary", "A certificate has expired")
+            .put(
+                "Evidence",
+                List.of("the HTTPS certificate of the agent has expired, or is not valid yet"))
+            .put("OmittedEvidence", 0)
+            .put("Advice", "Replace its file, and send SIGHUP to the agent.");
+    JsonObject gap =
+        new JsonObject()
+            .put("Subject", "the agent and its cluster")
+            .put("Reason", error)
+            .put("Advice", advice(error, status));
+    boolean expired = error.contains("certificate has expired") && !ignore.all().contains(EXPIRED);
+    return new JsonObject()
+        .put("Examined", List.of())
+        .put("Findings", expired ? List.of(expiry) : List.of())
+        .put("NotExamined", List.of(gap));
+  }
+
+  private static String advice(String error, int status) {
+    if (status == 200 || status == 404) {
+      return "Check that the address is that of an agent of consul-kv 2.0 or later.";
+    }
+    if (error.matches("(?is).*(tls|x509|certificate|handshake|HTTPS server).*")) {
+      return "For HTTPS, start the address with https://, and set CONSUL_CACERT. If the agent"
+          + " verifies clients, also set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY.";
+    }
+    if (status != 0) {
+      return "Run the command again, or read the agent's log.";
+    }
+    return "Check that the agent runs (\"systemctl status consul\", \"journalctl -u consul\"), and"
+        + " that -http-addr or CONSUL_HTTP_ADDR matches its client_addr and port.";
+  }
+
+  private static String text(JsonObject report) {
+    List<String> lines = new ArrayList<>();
+    for (JsonObject finding : report.objects("Findings")) {
+      String severity = finding.text("Severity").toUpperCase(Locale.ROOT);
+      lines.add(severity + ": " + finding.text("Summary") + " [" + finding.text("ID") + "]");
+      finding.list("Evidence").forEach(line -> lines.add("  - " + line));
+      if (finding.number("OmittedEvidence") > 0) {
+        lines.add("  - and " + finding.number("OmittedEvidence") + " more");
+      }
+      lines.addAll(wrapped(finding.text("Advice")));
+    }
+    for (JsonObject gap : report.objects("NotExamined")) {
+      lines.add("NOT EXAMINED: " + gap.text("Subject"));
+      lines.add("  - " + gap.text("Reason"));
+      lines.addAll(wrapped(gap.text("Advice")));
+    }
+    lines.add(summary(report));
+    // Names come from gossip, and must not control the terminal.
+    lines.replaceAll(line -> line.replaceAll("\\p{Cc}", " "));
+    return String.join("\n", lines);
+  }
+
+  private static String summary(JsonObject report) {
+    int found = report.list("Findings").size();
+    List<String> examined = report.list("Examined").stream().map(JsonObject::textOf).toList();
+    if (examined.isEmpty() && found == 0) {
+      return "No agent could be examined.";
+    }
+    return (found == 0 ? "No problems" : found == 1 ? "1 problem" : found + " problems")
+        + (report.list("NotExamined").isEmpty()
+            ? " found."
+            : " found, but the examination is incomplete.")
+        + (examined.isEmpty() ? "" : " Examined: " + String.join(", ", examined) + ".");
+  }
+
+  /// The last line is empty.
+  private static List<String> wrapped(String advice) {
+    return List.of(
+        advice.replaceAll("(.{1," + (WIDTH - 2) + "})(?: |$)", "  $1\n").split("\n", -1));
   }
 }

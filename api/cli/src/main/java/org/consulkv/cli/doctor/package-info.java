@@ -1,5 +1,4 @@
-/// `consul doctor`: [Examination] collects facts, [Diagnosis] judges them, and [Report] prints the
-/// result.
+/// `consul doctor`, which prints the findings of an agent.
 @NullMarked
 package org.consulkv.cli.doctor;
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.Color;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul operator raft list-peers`.
 public final class RaftListPeers extends ClientCommand {
+  private static final String PATH = "/v1/operator/raft/configuration";
+
   private final Flag detailed =
       flags.toggle("detailed", "Adds the last index of each server, and how far it is behind");
   private final OutputFormat format = outputFormat();
@@ -47,7 +50,8 @@ public final class RaftListPeers extends ClientCommand {
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    Object answer = client.get("/v1/operator/raft/configuration").sendOk().json();
+    Object answer = configuration(client, terminal);
+    noteUnreachable(answer, terminal);
     Map<String, JsonObject> health = detailed.isOn() ? health(client) : Map.of();
     if (format.isJson()) {
       OutputFormat.printJson(json(answer, health), terminal);
@@ -84,6 +88,35 @@ public final class RaftListPeers extends ClientCommand {
     }
     terminal.print(Color.statusColumn(table.toString(), "State", terminal));
     return ExitCode.OK;
+  }
+
+  /// Without a leader the command fails, but first names the peers that are missing.
+  private static @Nullable Object configuration(Client client, Terminal terminal) {
+    try {
+      return client.get(PATH).sendOk().json();
+    } catch (ClientError e) {
+      if (e.text().contains("No cluster leader")) {
+        try (Response stale = client.get(PATH).param("stale", "").send()) {
+          noteUnreachable(stale.status() == 200 ? stale.json() : null, terminal);
+        }
+      }
+      throw e;
+    }
+  }
+
+  private static void noteUnreachable(@Nullable Object answer, Terminal terminal) {
+    if (answer instanceof JsonObject configuration) {
+      for (JsonObject server : configuration.objects("Servers")) {
+        if (server.isTrue("Unreachable")) {
+          terminal.error(
+              "Warning: "
+                  + server.text("Node")
+                  + " at "
+                  + server.text("Address")
+                  + " is unreachable");
+        }
+      }
+    }
   }
 
   private static List<JsonObject> json(@Nullable Object answer, Map<String, JsonObject> health) {

@@ -42,6 +42,26 @@ class OperatorReportsTest {
   }
 
   @Test
+  void notesUnreachablePeersAlsoIfItFailsWithoutALeader() {
+    agent.on("GET /v1/operator/raft/configuration", 500, "No cluster leader");
+    agent.on(
+        "GET /v1/operator/raft/configuration?stale=",
+        200,
+        """
+        {"Servers": [{"Node": "a"}, {"Node": "b", "Address": "h:8300", "Unreachable": true}]}\
+        """);
+    String note = "Warning: b at h:8300 is unreachable\n";
+
+    assertThat(shell.run("operator", "raft", "list-peers", "-stale")).isZero();
+    assertThat(shell.err()).isEqualTo(note);
+    assertThat(shell.out()).doesNotContain("unreachable");
+
+    CliRunner strict = CliRunner.of(agent);
+    assertThat(strict.run("operator", "raft", "list-peers")).isOne();
+    assertThat(strict.err()).startsWith(note).contains("No cluster leader");
+  }
+
+  @Test
   void showsTheHeaviestCallersAndPrefixesAndNamesSkippedServers() {
     agent.on(
         "GET /v1/operator/top/callers",

@@ -22,9 +22,9 @@ import org.consulkv.server.engine.operation.Placement;
 import org.consulkv.server.format.json.FieldOption;
 import org.consulkv.server.format.json.JsonMapping;
 
-/// `GET /v1/agent/vitals`, `/v1/operator/vitals` and `/v1/internal/faults`, for `consul doctor`.
-/// The agent that receives a request answers it, so they work without a leader. Consul has none of
-/// them.
+/// `GET /v1/agent/vitals`, `/v1/operator/vitals` and `/v1/internal/faults`, the facts that the
+/// doctor judges. The agent that receives a request answers it, so they work without a leader.
+/// Consul has none of them.
 public record DoctorRoutes(Diagnostics diagnostics) {
   private static final JsonMapping<Protection> PROTECTION =
       JsonMapping.of(Protection.class)

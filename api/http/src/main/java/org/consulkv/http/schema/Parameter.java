@@ -105,6 +105,7 @@ public enum Parameter {
       "Gives the key its own HTTP check of this URL. {value} in place of HOST:PORT stands for the"
           + " key's value."),
   ID("id", STRING, "The server's id."),
+  IGNORE("ignore", STRING.list(), "Leaves out the findings with this ID."),
   INDEX("index", UINT64, "Waits for a result that is newer than this X-Consul-Index."),
   INTERVAL(
       "interval", STRING, "The time between two runs of the key's own check; \"10s\" by default."),

@@ -197,9 +197,11 @@ public final class RpcMethods {
   /// The error for a method that does not exist, or not yet: a server adds its methods while it
   /// starts. Nothing was executed, so the caller may try another server.
   ///
-  /// @param detail is appended to "unknown method NAME"
-  public static RpcException missing(String method, String detail) {
-    return new RpcException(RpcException.Reason.UNREACHABLE, "unknown method " + method + detail);
+  /// @param detail is appended to the message, which reaches operators and so names no method
+  public static RpcException missing(String detail) {
+    return new RpcException(
+        RpcException.Reason.UNREACHABLE,
+        "unknown method: the agent is starting, or runs another release" + detail);
   }
 
   /// The names of all methods, sorted.

@@ -378,7 +378,7 @@ class WaiterBoundsTest {
       Node agent = agents().get(i);
       // A server that is short of memory disconnects an agent that has paused for a second.
       assertThat(agent.log().substring(logged.get(i)).lines())
-          .filteredOn(line -> !line.contains("No known Consul servers"))
+          .filteredOn(line -> !line.matches(".*(No known Consul servers|no server answered).*"))
           .noneMatch(line -> line.matches(".*(\\[ERROR]|OutOf\\w*Memory|out of memory).*"));
     }
     var all = new Request("GET", "/v1/kv/" + NAME + "?recurse&index=1", "");

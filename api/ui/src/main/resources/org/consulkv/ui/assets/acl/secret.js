@@ -3,7 +3,7 @@ import { html } from "lit";
 import { copyButton } from "../components/copy.js";
 import { openDialog } from "../components/dialog.js";
 import { badge, facts } from "../components/widgets.js";
-import { DAY_MILLIS } from "../core/format.js";
+import { DAY_MILLIS, dateTime } from "../core/format.js";
 import { ACL_WRITE } from "./kinds.js";
 
 /** @import { Entry } from "./kinds.js" */
@@ -31,7 +31,7 @@ export function newSecret(secret) {
 export function expiry({ ExpirationTime }) {
   if (!ExpirationTime) return html`<span class="muted">never</span>`;
   const time = new Date(ExpirationTime);
-  const text = time.toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
+  const text = dateTime(ExpirationTime);
   return time.getTime() - Date.now() < DAY_MILLIS ? badge("warning", text) : text;
 }
 

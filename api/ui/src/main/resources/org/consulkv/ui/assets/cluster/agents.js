@@ -14,6 +14,8 @@ import { html } from "lit";
 
 export const AGENTS = { path: "internal/ui/agents", pollMillis: 5000 };
 
+export const SERVERS = { ...AGENTS, params: { filter: "Server == true" } };
+
 export const [ALIVE, LEAVING, LEFT, FAILED] = [1, 2, 3, 4];
 
 /**

@@ -3,8 +3,10 @@ import { pagedTable, table } from "../components/lists.js";
 import { badge, elapsed, figure, heading, loaded, problem, tags } from "../components/widgets.js";
 import { count, number } from "../core/format.js";
 import { link } from "../core/router.js";
+import { cluster } from "../core/state.js";
 import { View } from "../core/view.js";
-import { AGENTS, ALIVE, LEFT, release, releaseText } from "./agents.js";
+import { ALIVE, FAILED, LEFT, SERVERS, release, releaseText } from "./agents.js";
+import { otherFindings, urgentFindings, watchFindings } from "./findings.js";
 
 /** @import { Agent } from "./agents.js" */
 
@@ -27,16 +29,22 @@ const OPERATOR_QUERY = { needs: 'operator = "read"', pollMillis: 2000 };
 const CONSUL_CLIENTS = { path: "operator/consul-clients", ...OPERATOR_QUERY, pollMillis: 5000 };
 const NAMED_AGENTS = 5;
 
-/** The servers as the leader sees them. */
+/** The servers as the leader sees them or, without one, as any server does. */
 export default class ServersPage extends View {
   render() {
-    const state = this.watch({ path: "operator/autopilot/state", ...OPERATOR_QUERY });
-    const agents = this.watch({ ...AGENTS, params: { filter: "Server == true" } }).data ?? [];
+    const report = watchFindings(this);
+    const seenBy = cluster.lacksLeader ? "a remaining server" : "the leader";
     return html`
-      ${heading("Servers", { below: "The members of the Raft group, as the leader sees them" })}
-      ${this.#consulServers()} ${this.#consulAgents()} ${loaded(state, (data) => servers(data, agents))}
-      ${state.error?.isTemporary ? this.#lastKnownMembers() : nothing} ${this.#datacenters()}
+      ${heading("Servers", { below: `The members of the Raft group, as ${seenBy} sees them` })}
+      ${urgentFindings(report)} ${this.#consulServers()} ${this.#consulAgents()}
+      ${cluster.lacksLeader ? this.#lastKnownMembers() : this.#members()} ${this.#datacenters()}
+      ${otherFindings(report)}
     `;
+  }
+
+  #members() {
+    const agents = this.watch(SERVERS).data ?? [];
+    return loaded(this.watch({ path: "operator/autopilot/state", ...OPERATOR_QUERY }), (it) => servers(it, agents));
   }
 
   /** Warns of servers of Consul that run although these servers have replaced them. */
@@ -83,20 +91,35 @@ export default class ServersPage extends View {
 
   /** Without a leader, any server can still name the members. */
   #lastKnownMembers() {
-    /** @type {{ ID: string, Node: string, Address: string, Voter: boolean, Condition?: Condition }[] | undefined} */
-    const members = this.watch({ path: "operator/raft/configuration", params: { stale: "" }, ...OPERATOR_QUERY }).data
-      ?.Servers;
-    if (!members) return nothing;
-    const list = table(members, (row) => row.ID, [
-      { title: "Server", cell: (row) => row.Node },
-      { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },
-      { title: "Role", cell: (row) => (row.Voter ? "voter" : "non-voter") },
-    ]);
-    return html`<h2>Last known members</h2>
-      ${members.map((row) => sickness(row.Node, row.Condition))} ${list}`;
+    const members = this.watch({ path: "operator/raft/configuration", ...OPERATOR_QUERY });
+    return loaded(members, ({ Servers }) => peers(Servers));
   }
 }
 customElements.define("servers-page", ServersPage);
+
+/**
+ * @param {{ ID: string, Node: string, Address: string, Voter: boolean, Unreachable?: boolean, Condition?: Condition }[]} all
+ */
+function peers(all) {
+  const rows = all.toSorted((a, b) => Number(!a.Unreachable) - Number(!b.Unreachable) || a.Node.localeCompare(b.Node));
+  const voters = rows.filter((row) => row.Voter);
+  const reachable = `${voters.filter((row) => !row.Unreachable).length} of ${voters.length}`;
+  const list = table(rows, (row) => row.ID, [
+    {
+      title: "Status",
+      style: "narrow",
+      cell: (row) => (row.Unreachable ? badge("critical", "unreachable") : badge("passing", "reachable")),
+    },
+    { title: "Server", cell: (row) => html`${row.Node} ${tags([row.Voter ? "voter" : "non-voter"])}` },
+    { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },
+  ]);
+  return html`${rows.map((row) => sickness(row.Node, row.Condition))}
+    <div class="grid">
+      ${figure("Leader", "None", badge("critical", "No writes"))}
+      ${figure("Reachable voters", reachable, `an election needs ${Math.floor(voters.length / 2) + 1}`)}
+    </div>
+    ${list}`;
+}
 
 /**
  * @param {string} name
@@ -150,8 +173,10 @@ function columns(leaderIndex, agentOf) {
     {
       title: "Status",
       style: "narrow",
-      cell: (row) =>
-        row.Healthy ? badge("passing", "healthy") : badge("critical", row.Condition?.State ?? "unhealthy"),
+      cell(row) {
+        if (agentOf(row)?.Status === FAILED) return badge("critical", "unreachable");
+        return row.Healthy ? badge("passing", "healthy") : badge("critical", row.Condition?.State ?? "unhealthy");
+      },
     },
     { title: "Server", cell: (row) => html`<a href=${link("nodes", row.Name)}>${row.Name}</a> ${tags([row.Status])}` },
     { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },

@@ -32,6 +32,7 @@ export default class SnapshotsPage extends View {
       path: "internal/ui/snapshot-schedule",
       needs: 'operator = "read"',
       pollMillis: 3000,
+      needsLeader: true,
     });
     const mayRestore = this.mayWrite("acl");
     const actions = html`

@@ -1,7 +1,7 @@
 // Small templates that all pages use.
 import { html, nothing } from "lit";
 import { ApiError } from "../core/api.js";
-import { age } from "../core/format.js";
+import { age, dateTime } from "../core/format.js";
 import { agent, prefers, token } from "../core/state.js";
 import { icon } from "./icons.js";
 
@@ -69,7 +69,7 @@ export function facts(values) {
  * The time that has passed, counting up.
  * @param {string} time RFC 3339
  */
-export const elapsed = (time) => html`<time datetime=${time} title=${new Date(time)} .textContent=${age(time)}></time>`;
+export const elapsed = (time) => html`<time datetime=${time} title=${dateTime(time)} .textContent=${age(time)}></time>`;
 
 setInterval(() => {
   for (const time of document.querySelectorAll("time")) {
@@ -94,6 +94,9 @@ export function problem(error) {
 
 /** @param {unknown} error */
 function explain(error) {
+  if (error instanceof ApiError && error.message.includes("no server can check the token")) {
+    return "This agent cannot check your token while it reaches no leader. Open this page on a server.";
+  }
   if (error instanceof ApiError && error.isDenied && error.needs) {
     return html`<strong>Permission denied</strong>
       <p>${token ? "Your token needs a policy with this rule:" : "Log in with a token that has this rule:"}</p>

@@ -1,6 +1,6 @@
 // Requests to the agent's HTTP API.
 import { route } from "./router.js";
-import { agent, prefers, token } from "./state.js";
+import { agent, cluster, prefers, token } from "./state.js";
 
 /**
  * @typedef {object} Request
@@ -39,14 +39,19 @@ export class ApiError extends Error {
  */
 export const rule = (kind, name, access) => `${kind} ${JSON.stringify(name)} { policy = "${access}" }`;
 
+/** These need no leader in any case, and the agent would log that `stale` has no effect. */
+const WITHOUT_LEADER =
+  /^(agent\/|catalog\/datacenters|internal\/(doctor|ui\/agents)|operator\/(consul-clients|top\/callers))/;
+
 /** @param {Request} request */
-export function urlOf({ path, params }) {
+export function urlOf({ path, method, params }) {
   if (/(^|\/)\.\.?(\/|$)|\/\//.test(path)) {
     // The browser or the agent would normalize the path, and the request would affect something else.
     throw new ApiError(400, 'Names with an empty, "." or ".." path segment cannot be used in a URL.');
   }
   const url = new URL(agent.api + path);
-  for (const [name, value] of Object.entries({ dc: route.datacenter, ...params })) {
+  const stale = cluster.lacksLeader && !method && !WITHOUT_LEADER.test(path) ? "" : undefined;
+  for (const [name, value] of Object.entries({ dc: route.datacenter, stale, ...params })) {
     if (value !== undefined) url.searchParams.set(name, String(value));
   }
   return url.href;

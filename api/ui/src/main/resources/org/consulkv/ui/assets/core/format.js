@@ -22,6 +22,23 @@ export function bytes(size) {
   return `${rounded(size / 1000 ** power)} ${["B", "kB", "MB", "GB"][power]}`;
 }
 
+/**
+ * The one format of a point in time, in the browser's zone: 2027-01-02 09:41:17 UTC+01:00
+ * @param {string | number} time RFC 3339, or milliseconds since 1970
+ */
+export function dateTime(time) {
+  const date = new Date(time);
+  const ahead = -date.getTimezoneOffset() * MINUTE_MILLIS;
+  const zone = ahead === 0 ? "" : (ahead > 0 ? "+" : "-") + new Date(Math.abs(ahead)).toISOString().slice(11, 16);
+  return `${new Date(date.getTime() + ahead).toJSON()?.slice(0, 19).replace("T", " ")} UTC${zone}`;
+}
+
+/**
+ * The hours and minutes of that format, for an axis.
+ * @param {number} millis
+ */
+export const clock = (millis) => dateTime(millis).slice(11, 16);
+
 /** @param {string} time in the past, RFC 3339 */
 export const age = (time) => duration(Date.now() - Date.parse(time));
 

@@ -1,7 +1,7 @@
 // Keeps the result of a read up to date: with a stream, blocking queries or, for endpoints without an index, by polling.
 import { ApiError, exchange, headersOf, urlOf } from "./api.js";
 import { NDJSON, serve, toReply } from "./query-pool.js";
-import { notify } from "./state.js";
+import { cluster, notify } from "./state.js";
 
 /** @import { Request } from "./api.js" */
 /** @import { Reply } from "./query-pool.js" */
@@ -10,6 +10,7 @@ import { notify } from "./state.js";
  * @typedef {object} QueryOptions
  * @property {number} [pollMillis] read at this interval instead of blocking
  * @property {number} [pauseMillis] least time between two results, for expensive queries
+ * @property {boolean} [needsLeader] only the leader has the answer, so there is no stale one
  * @property {(text: string) => unknown} [parse] instead of JSON.parse
  */
 /** @typedef {Request & QueryOptions} Query */
@@ -23,6 +24,19 @@ const TIMEOUT_MILLIS = 30_000;
 
 /** The queries of this tab. @type {Set<Live<unknown>>} */
 export const liveQueries = new Set();
+
+const NEEDS_LEADER = "Only the leader knows this, and the cluster has none.";
+
+/**
+ * Switches all queries to stale reads, or back. They start again, because those that wait for a leader take seconds to
+ * fail, and blocking ones do not notice the change.
+ * @param {boolean} lacksLeader
+ */
+export function setLacksLeader(lacksLeader) {
+  if (cluster.lacksLeader === lacksLeader) return;
+  cluster.lacksLeader = lacksLeader;
+  liveQueries.forEach((live) => live.refresh());
+}
 
 /** @type {MessagePort | undefined} */
 let pool;
@@ -41,7 +55,7 @@ function connectPool() {
  * Expensive queries need pauses between results, and stale ones the header that says whether there is a leader.
  * @param {Query} query
  */
-const usesStream = (query) => !query.pauseMillis && query.params?.stale === undefined;
+const usesStream = (query) => !query.pauseMillis && query.params?.stale === undefined && !cluster.lacksLeader;
 
 /**
  * Runs a blocking query, or follows a stream until it ends.
@@ -87,6 +101,8 @@ export class Live {
   hasLeader = true;
   /** When the agent last confirmed the data; 0 if it never did. */
   confirmedAt = 0;
+  /** When the server that answered last heard from a leader; undefined while it has one. @type {number | undefined} */
+  staleSince;
 
   #query;
   #text = "";
@@ -127,13 +143,13 @@ export class Live {
     /** @type {string | null} */
     let next = null;
     try {
+      if (query.needsLeader && cluster.lacksLeader) throw new ApiError(409, NEEDS_LEADER);
       const blocked = index && (await block(query, index, signal, (line) => this.#acceptEvent(line)));
       const reply = blocked || (await this.#readNow(signal));
       if (signal.aborted) return;
       this.#accept(reply);
       // The return of a leader does not end a blocking query, so it is polled for.
       next = query.pollMillis || !reply.hasLeader ? null : reply.index;
-      if (!reply.hasLeader) delayMillis = RETRY_MILLIS;
     } catch (error) {
       if (signal.aborted) return;
       this.error = error instanceof ApiError ? error : new ApiError(0, String(error));
@@ -163,7 +179,7 @@ export class Live {
   }
 
   /** @param {Reply} reply */
-  #accept({ status, text, hasLeader }) {
+  #accept({ status, text, hasLeader, ageMillis }) {
     if (status === 404) {
       this.data = null;
     } else if (status !== 200) {
@@ -174,6 +190,7 @@ export class Live {
     this.#text = text;
     this.error = undefined;
     this.hasLeader = hasLeader;
+    this.staleSince = ageMillis && (!hasLeader || cluster.lacksLeader) ? Date.now() - ageMillis : undefined;
     this.confirmedAt = Date.now();
   }
 }

@@ -12,7 +12,7 @@ const TURN_MILLIS = 500;
 /** Longer than any query waits. Ends queries on dead connections, and those of tabs that crashed. */
 const TIMEOUT_MILLIS = 25_000;
 
-/** @typedef {{ status: number, index: string | null, hasLeader: boolean, text: string }} Reply */
+/** @typedef {{ status: number, index: string | null, hasLeader: boolean, ageMillis?: number, text: string }} Reply */
 /** @typedef {{ url: string, headers: Record<string, string>, signal: AbortSignal }} PooledQuery */
 
 /** @type {(() => void)[]} */
@@ -28,6 +28,7 @@ export async function toReply(response) {
     status: response.status,
     index: response.headers.get("X-Consul-Index"),
     hasLeader: response.headers.get("X-Consul-KnownLeader") !== "false",
+    ageMillis: Number(response.headers.get("X-Consul-LastContact")),
     text: await response.text(),
   };
 }

@@ -12,6 +12,9 @@ export const agent = {
   commit: decodeURIComponent(commit),
 };
 
+/** Whether the datacenter of the page has no leader, or no server answers. All reads then accept stale data. */
+export const cluster = { lacksLeader: false };
+
 /** Fires "change" when shared state or the route has changed. */
 export const changes = new EventTarget();
 

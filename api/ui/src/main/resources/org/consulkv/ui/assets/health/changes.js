@@ -1,7 +1,7 @@
 // The recorded changes of checks: as a list, and as a timeline of the last hour.
 import { html, nothing, svg } from "lit";
 import { elapsed } from "../components/widgets.js";
-import { HOUR_MILLIS, MINUTE_MILLIS, count, duration, number } from "../core/format.js";
+import { HOUR_MILLIS, MINUTE_MILLIS, clock, count, dateTime, duration, number } from "../core/format.js";
 import { link } from "../core/router.js";
 import { isUnreachable } from "./causes.js";
 import { kindOf, statusMark } from "./checks.js";
@@ -32,9 +32,6 @@ function subjects({ Services }) {
 /** @param {Subject} subject */
 const subjectLink = ({ name, href, isNode }) =>
   html`${isNode ? html`<span class="muted">node </span>` : nothing}<a href=${href}>${name}</a>`;
-
-/** @param {number} millis */
-const clock = (millis) => new Date(millis).toLocaleTimeString([], { timeStyle: "short" });
 
 /** @param {Change} change */
 function event(change) {
@@ -136,7 +133,7 @@ export function timeline(summary) {
   const position = (millis) => Math.max(0, 100 - ((now - millis) / HOUR_MILLIS) * 100);
   /** @param {Period} period */
   const words = ({ kind, from, to }) =>
-    `${kind} ${to >= now ? "" : `until ${clock(to)}, `}for ${duration(Math.min(to, now) - from)}`;
+    `${kind} ${to >= now ? "" : `until ${dateTime(to)}, `}for ${duration(Math.min(to, now) - from)}`;
   /** @param {Period} period */
   const bar = (period) => {
     const left = Math.min(position(period.from), 100 - LEAST_WIDTH);
@@ -164,6 +161,6 @@ export function timeline(summary) {
     </ul>
     <p class="muted footnote">
       Shows the last ten changes of each registered check.
-      ${isCut ? `Failures that ended before ${clock(oldest)} are left out.` : nothing}
+      ${isCut ? `Failures that ended before ${dateTime(oldest)} are left out.` : nothing}
     </p>`;
 }

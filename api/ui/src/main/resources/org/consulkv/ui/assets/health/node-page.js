@@ -11,6 +11,7 @@ import { checkCards } from "./check-cards.js";
 import { checkList, isMaintenance } from "./checks.js";
 import { conditionBadge } from "./conditions.js";
 import { ANY_SERVER, worstOf } from "./health.js";
+import { watchLostServers, withLost } from "./lost-servers.js";
 import { locality, metadata } from "./instance-page.js";
 import { ADDRESS_COLUMN, INSTANCE_COLUMNS, countsOf, placeIn, searchTexts, withSidecars } from "./instances.js";
 import { maintenanceButton, maintenanceNotice } from "./maintenance.js";
@@ -37,7 +38,7 @@ export default class NodePage extends View {
     const name = encodePath(this.path);
     const node = this.watch({ path: `internal/ui/node/${name}`, params: ANY_SERVER });
     const checks = this.watch({ path: `health/node/${name}`, params: { ...ANY_SERVER, details: "" } });
-    if (node.data && checks.data) return this.#details(node.data, checks.data);
+    if (node.data && checks.data) return this.#details(node.data, withLost(checks.data, watchLostServers(this)));
     const missing = empty("No such node", rule("node", this.path, "read"));
     return html`${heading(this.path, { above: crumbs() })} ${loaded(node.data ? checks : node, () => nothing, missing)}`;
   }

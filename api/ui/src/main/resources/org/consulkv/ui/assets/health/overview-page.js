@@ -1,10 +1,11 @@
 import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { urgentFindings, watchFindings } from "../cluster/findings.js";
 import { filterField, pageOf, pager } from "../components/lists.js";
 import { empty, heading, loaded } from "../components/widgets.js";
 import { count, matches, number } from "../core/format.js";
 import { link, param, route } from "../core/router.js";
-import { agent } from "../core/state.js";
+import { agent, cluster } from "../core/state.js";
 import { View } from "../core/view.js";
 import { mainCause, nodeSentence, serviceCauses, since } from "./causes.js";
 import { latestChanges, timeline } from "./changes.js";
@@ -44,8 +45,8 @@ export default class OverviewPage extends View {
     const keys = watchKeys(this);
     /** @param {Summary} catalog */
     const show = (catalog) => overview(catalog, keys);
-    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${thresholdNotice(this)} ${brakeNotice(this)}
-    ${loaded(summary, show)}`;
+    return html`${heading("Overview", NodeCount > 0 ? parts : {})} ${urgentFindings(watchFindings(this))}
+    ${thresholdNotice(this)} ${brakeNotice(this)} ${loaded(summary, show)}`;
   }
 }
 customElements.define("overview-page", OverviewPage);
@@ -103,7 +104,8 @@ function problems({ Services, Nodes }, failingKeys, knowsAllKeys) {
   if (items.length === 0) {
     const all = knowsAllKeys ? "All checks" : "All checks of nodes and services";
     const fine = agent.aclEnabled ? `${all} that your token may read are passing` : `${all} are passing`;
-    return empty(search || status ? "Nothing matches" : fine);
+    const known = cluster.lacksLeader ? "No check was failing when the leader was lost" : fine;
+    return empty(search || status ? "Nothing matches" : known);
   }
   return html`<ul class="card flush problems">
       ${repeat(

@@ -14,7 +14,7 @@ const NAMED_HOLDS = 5;
  */
 export function brakeNotice(view) {
   /** @type {import("../core/live.js").Live<Brake>} */
-  const brake = view.watch({ path: "health/removal-brake", pollMillis: 5000 });
+  const brake = view.watch({ path: "health/removal-brake", pollMillis: 5000, needsLeader: true });
   if (brake.error || !brake.data?.Holds.length) return nothing;
   const { Holds, Truncated } = brake.data;
   const more = Holds.length - NAMED_HOLDS;

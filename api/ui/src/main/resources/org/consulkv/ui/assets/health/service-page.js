@@ -11,6 +11,7 @@ import "../identity/service-graph.js";
 import { checkList } from "./checks.js";
 import { conditionBadge } from "./conditions.js";
 import { ANY_SERVER, READ_NODES } from "./health.js";
+import { watchLostServers, withLost } from "./lost-servers.js";
 import { instanceCrumbs, instancePage } from "./instance-page.js";
 import {
   ADDRESS_COLUMN,
@@ -48,7 +49,12 @@ export default class ServicePage extends View {
     const proxies = this.watch({ path: `health/connect/${encodePath(this.path)}`, params });
     /** @type {Instance[]} */
     const sidecars = proxies.data?.filter((/** @type {Instance} */ proxy) => isSidecar(proxy.Service)) ?? [];
-    const rows = withSidecars([...(instances.data ?? []), ...sidecars]);
+    const lost = watchLostServers(this);
+    /** @type {Instance[]} */
+    const all = [...(instances.data ?? []), ...sidecars];
+    const rows = withSidecars(
+      all.map((it) => (lost.includes(it.Node.Node) ? { ...it, Checks: withLost(it.Checks, lost) } : it)),
+    );
     // Without its sidecars, a failing instance could look healthy.
     const slower = instances.data === undefined ? instances : proxies;
     /** @param {() => unknown} show */

@@ -1,7 +1,10 @@
 // The health summary of a datacenter: the condition of each service and node, the worst first.
+
 import { compare } from "../components/lists.js";
+
 import { isMaintenance } from "./checks.js";
 import { ANY_SERVER, statusOf, worstFirst } from "./health.js";
+import { LOST, watchLostServers } from "./lost-servers.js";
 
 /** @import { Check } from "./types.js" */
 /** @import { Condition, Failure, InstanceCounts, Row, Summary } from "./summary-types.js" */
@@ -16,8 +19,38 @@ export const CONDITIONS = ["down", "degraded", "warning", "maintenance", "health
  */
 export function watchSummary(view, allNodes) {
   const params = { ...ANY_SERVER, failing: allNodes ? undefined : "" };
-  return view.watch({ path: "internal/ui/health", params, pauseMillis: 1000, parse });
+  const live = view.watch({ path: "internal/ui/health", params, pauseMillis: 1000, parse });
+  const lost = watchLostServers(view);
+  if (live.data && lost.length > 0) markLost(live.data, lost);
+  return live;
 }
+
+/**
+ * Changes the summary, until the return of a leader replaces it. The service `consul` is down however many servers run.
+ * @param {Summary} summary
+ * @param {string[]} lost
+ */
+function markLost({ Services, Nodes }, lost) {
+  /** @type {(row: Row, failed: number) => void} */
+  const markDown = (row, failed) => {
+    const Critical = Math.min(failed, total(row.Instances));
+    row.Instances = { Passing: total(row.Instances) - Critical, Critical, Warning: 0, Maintenance: 0 };
+    row.Condition = "down";
+  };
+  const consul = Services.filter(({ Name }) => Name === "consul");
+  consul.forEach((service) => markDown(service, lost.length));
+  for (const node of Nodes.filter(({ Name, Condition }) => lost.includes(Name) && Condition !== "down")) {
+    const check = { Node: node.Name, CheckID: "serfHealth", Name: "Serf Health Status", Notes: "", ServiceName: "" };
+    [node.Own, node.Failures].forEach((checks) => checks.unshift({ ...check, ...LOST }));
+    markDown(node, Infinity);
+    node.Affected = [...new Set([...consul, ...node.Affected])];
+  }
+  Services.sort(worstRowFirst);
+  Nodes.sort(worstRowFirst);
+}
+
+/** @type {(a: Row, b: Row) => number} */
+const worstRowFirst = (a, b) => rank(a) - rank(b) || compare(a.Name, b.Name);
 
 /** @param {InstanceCounts} instances */
 export const available = ({ Passing, Warning }) => Passing + Warning;
@@ -75,8 +108,6 @@ function parse(text) {
     service.Nodes = service.Nodes.map((/** @type {number} */ at) => Nodes[at]);
     service.Condition = serviceCondition(service.Instances);
   }
-  /** @type {(a: Row, b: Row) => number} */
-  const worstRowFirst = (a, b) => rank(a) - rank(b) || compare(a.Name, b.Name);
   Nodes.sort(worstRowFirst);
   for (const service of Services.sort(worstRowFirst)) {
     for (const node of service.Nodes) if (node.Own.length > 0) node.Affected.push(service);

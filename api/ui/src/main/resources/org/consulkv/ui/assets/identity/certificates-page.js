@@ -2,7 +2,7 @@ import { html, nothing } from "lit";
 import { download } from "../components/dialog.js";
 import { table } from "../components/lists.js";
 import { badge, facts, heading, loaded, problem } from "../components/widgets.js";
-import { DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, count } from "../core/format.js";
+import { DAY_MILLIS, HOUR_MILLIS, MINUTE_MILLIS, count, dateTime } from "../core/format.js";
 import { route } from "../core/router.js";
 import { agent } from "../core/state.js";
 import { View } from "../core/view.js";
@@ -123,7 +123,7 @@ function list(rows) {
       title: "Expiry",
       cell: ({ notAfter }) =>
         html`<strong>${relative(notAfter)}</strong>
-          <p class="muted">${utc(notAfter)}</p>`,
+          <p class="muted">${dateTime(notAfter)}</p>`,
     },
     { title: "Life used", cell: lifeUsed },
   ]);
@@ -142,11 +142,8 @@ function lifeUsed({ notBefore, notAfter }) {
   if (notBefore === undefined) return nothing;
   const percent = Math.max(0, Math.min(100, Math.floor((100 * (Date.now() - notBefore)) / (notAfter - notBefore))));
   return html`<span class="life" aria-hidden="true"><span .style=${`width: ${percent}%`}></span></span> ${percent}%
-    <p class="muted">since ${utc(notBefore)}</p>`;
+    <p class="muted">since ${dateTime(notBefore)}</p>`;
 }
-
-/** @param {number} millis */
-const utc = (millis) => `${new Date(millis).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 
 /** @param {number} millis */
 function relative(millis) {

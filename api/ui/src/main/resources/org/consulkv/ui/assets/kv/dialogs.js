@@ -6,6 +6,7 @@ import { count } from "../core/format.js";
 import { encodePath, leaveTo, link, route } from "../core/router.js";
 import { CheckAdoption } from "./bindings.js";
 import { checkTransfer, currentDetails, entriesBelow, exportFolder, importFile, transact, transfer } from "./bulk.js";
+import { keepsHistory } from "./history.js";
 import { asFolder, baseName, keyLink, parentOf } from "./keys.js";
 
 /** @import { Entry } from "./bulk.js" */
@@ -92,13 +93,22 @@ export function openTransfer(source, action) {
 export function openDelete(target) {
   const isFolder = typeof target === "string";
   const Key = isFolder ? target : target.Key;
-  const what = isFolder ? "the folder and all keys below it" : "the key";
+  /** @param {import("../core/view.js").View} dialog */
+  const content = (dialog) => {
+    const query = { path: `kv/${encodePath(Key)}`, params: { recurse: "", count: "" }, pollMillis: 5000 };
+    const keys = isFolder ? dialog.watch(query).data?.Count : undefined;
+    const folder = `the folder with ${keys === undefined ? "all its keys" : count(keys, "key")}`;
+    const history = keepsHistory(dialog, Key);
+    const undo = `You can roll it back in the tab ${isFolder ? "Changes" : "History"}, within the limits of the history.`;
+    return html`<p>This deletes ${isFolder ? folder : "the key"} in ${route.datacenter}.</p>
+      <p>${history ? undo : history === false ? "It cannot be undone, because the history is off." : ""}</p>`;
+  };
   openDialog({
     title: `Delete ${Key}`,
     action: "Delete",
     destructive: true,
     confirmation: isFolder ? Key : undefined,
-    content: () => html`<p>This deletes ${what} in ${route.datacenter}. It cannot be undone.</p>`,
+    content,
     async submit() {
       await transact([
         isFolder ? { Verb: "delete-tree", Key } : { Verb: "delete-cas", Key, Index: target.ModifyIndex },

@@ -2,7 +2,7 @@
 import { html } from "lit";
 import { openDialog } from "../components/dialog.js";
 import { rule, write } from "../core/api.js";
-import { shortDuration } from "../core/format.js";
+import { dateTime, shortDuration } from "../core/format.js";
 import { encodePath } from "../core/router.js";
 
 /** @typedef {{ TTL?: string, ExpiresIn?: string, expiresAt?: number }} Expiry */
@@ -82,7 +82,7 @@ class CountDown extends HTMLElement {
   /** @param {number} time */
   set until(time) {
     this.#until = time;
-    this.title = String(new Date(time));
+    this.title = dateTime(time);
     this.#show();
   }
 

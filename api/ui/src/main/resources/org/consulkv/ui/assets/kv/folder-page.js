@@ -12,11 +12,13 @@ import { View } from "../core/view.js";
 import { openCreate, openDelete, openExport, openImport, openTransfer } from "./dialogs.js";
 import { countdown, followRenewals, withExpiry } from "./expiry.js";
 import "./folder-changes.js";
+import { ageOf, authorOf } from "./history.js";
 import { asFolder, baseName, breadcrumbs, displayName, keyLink } from "./keys.js";
 
 /** @typedef {{ Key: string, Folder?: boolean, Size?: number, Locked?: boolean, Match?: string }} Name */
+/** @typedef {{ Preview?: string, Last?: Omit<import("./history.js").Version, "KV"> }} Content */
 /** @typedef {{ Status?: import("../components/widgets.js").Status, Cause?: string }} Health */
-/** @typedef {Name & Health & import("./expiry.js").Expiry} Row */
+/** @typedef {Name & Content & Health & import("./expiry.js").Expiry} Row */
 /** @typedef {{ Rows: Row[], Total: number, Exists: boolean }} Page */
 
 /** One page of a folder, or of the results of a search below it. The server pages and searches. */
@@ -119,14 +121,32 @@ export default class FolderPage extends View {
         : nothing;
     /** @type {import("../components/lists.js").Column<Row>[]} */
     const columns = [{ title: "Name", cell: name }];
+    const hasKeys = rows.some((row) => !row.Folder);
+    if (hasKeys) columns.push({ title: "Value", cell: preview });
     if (rows.some((row) => row.Status)) columns.push({ title: "Health", style: "wide", cell: health });
     if (rows.some((row) => row.TTL))
       columns.push({ title: "Expires in", style: "numeric", cell: (row) => (row.TTL ? countdown(row) : nothing) });
+    if (hasKeys) columns.push({ title: "Last change", cell: lastChange });
     columns.push({ title: "Size", style: "numeric", cell: ({ Size }) => (Size === undefined ? nothing : bytes(Size)) });
     return table(rows, (row) => row.Key, columns);
   }
 }
 customElements.define("folder-page", FolderPage);
+
+/** @param {Row} row */
+function preview({ Preview }) {
+  if (!Preview) return nothing;
+  if (/[\0\ufffd]/.test(Preview)) return html`<span class="muted">binary</span>`;
+  return html`<code class="preview muted">${Preview.replace(/\s+/g, " ")}</code>`;
+}
+
+/** Only the history knows the time and the author. @param {Row} row */
+function lastChange({ Last }) {
+  if (!Last) return nothing;
+  if (!Last.Time) return html`<span class="last-change muted">index ${Last.Index}</span>`;
+  return html`<span class="last-change" title=${Last.Message ?? nothing}>${ageOf(Last)}</span>
+    <span class="muted">${authorOf(Last, { linked: false })}</span>`;
+}
 
 /** @param {string} text */
 function parsePage(text) {

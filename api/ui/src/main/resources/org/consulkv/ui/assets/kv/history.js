@@ -2,7 +2,8 @@
 import { html, nothing } from "lit";
 import { elapsed, loaded } from "../components/widgets.js";
 import { ApiError, fetchJson } from "../core/api.js";
-import { link, route } from "../core/router.js";
+import { dateTime } from "../core/format.js";
+import { encodePath, link, route } from "../core/router.js";
 import { agent, notify, token } from "../core/state.js";
 
 /**
@@ -17,6 +18,20 @@ import { agent, notify, token } from "../core/state.js";
 
 export const SHOWN_VERSIONS = 100;
 
+/** @param {import("../core/live.js").Live<unknown>} live */
+const isOff = (live) => live.error?.message.startsWith("History is disabled");
+
+/**
+ * Whether the history is on; undefined until that is known, or if the token may not read the key.
+ * @param {import("../core/view.js").View} view
+ * @param {string} key
+ */
+export function keepsHistory(view, key) {
+  const live = view.watch({ path: `kv-history/${encodePath(key)}`, params: { limit: 1 }, pollMillis: 60_000 });
+  if (live.data !== undefined) return true;
+  return isOff(live) ? false : undefined;
+}
+
 /**
  * Shows a result of /v1/kv-history, or how to switch the history on.
  * @template T
@@ -25,7 +40,7 @@ export const SHOWN_VERSIONS = 100;
  * @param {string} none the advice if there is no change
  */
 export function loadedHistory(live, show, none) {
-  if (live.error?.message.startsWith("History is disabled")) {
+  if (isOff(live)) {
     return html`<div class="card empty">
       <strong>History is off</strong>
       <p>
@@ -43,10 +58,9 @@ export function loadedHistory(live, show, none) {
 }
 
 /** @param {Version} version */
-export const timeOf = ({ Time }) =>
-  Time ? new Date(Time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" }) : "Time unknown";
+export const timeOf = ({ Time }) => (Time ? dateTime(Time) : "Time unknown");
 
-/** @param {Version} version */
+/** @param {Omit<Version, "KV">} version */
 export const ageOf = ({ Time }) => (Time ? html`${elapsed(Time)} ago` : "Time unknown");
 
 /** @param {Change} change */
@@ -111,7 +125,7 @@ let cache;
 
 /**
  * The description of the token that wrote a version, or else the start of its accessor.
- * @param {Version} version
+ * @param {Omit<Version, "KV">} version
  */
 export function authorOf({ Time, AccessorID }, { linked = true } = {}) {
   if (!Time || !agent.aclEnabled) return nothing;

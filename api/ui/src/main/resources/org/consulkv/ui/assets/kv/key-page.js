@@ -1,10 +1,10 @@
 import { html, nothing } from "lit";
 import "../components/code-editor.js";
-import { download, openDialog, toast } from "../components/dialog.js";
+import { download, toast } from "../components/dialog.js";
 import { detectLanguage, syntaxError, syntaxFindings } from "../components/syntax.js";
 import { tabs } from "../components/tabs.js";
 import { badge, empty, facts, heading, loaded, problem, readOnlyNote, valueOf } from "../components/widgets.js";
-import { rule, write } from "../core/api.js";
+import { rule } from "../core/api.js";
 import { Debounced } from "../core/debounced.js";
 import { bytes, shortDuration } from "../core/format.js";
 import { encodePath, link, route } from "../core/router.js";
@@ -19,6 +19,7 @@ import "./key-health.js";
 import "./key-history.js";
 import "./key-lock.js";
 import { baseName, breadcrumbs, decodeBase64, displayName, parseWithFlags } from "./keys.js";
+import { compareAndSet, openSave } from "./save.js";
 
 /** @import { Language } from "../components/syntax.js" */
 /** @typedef {ReturnType<typeof parseEntry>} Stored */
@@ -251,28 +252,31 @@ export default class KeyPage extends View {
 
   async #save() {
     const [text, seen] = [this.#text, this.#live?.data];
-    const submit = () => this.act(() => this.#compareAndSet(text, seen));
     const error = await syntaxError(text, this.#language);
-    if (!error) return submit();
-    const title = `Save invalid ${LANGUAGES[this.#language]}?`;
-    openDialog({ title, content: () => problem(error), action: "Save anyway", destructive: true, submit });
+    const change = {
+      key: this.#key,
+      before: seen?.text ?? null,
+      after: text,
+      language: LANGUAGES[this.#language],
+      error,
+    };
+    openSave(change, (message) => this.act(() => this.#compareAndSet(text, seen, message)));
   }
 
   /**
    * @param {string} text
    * @param {Stored | null | undefined} seen the version that the user agreed to replace
+   * @param {string} message
    */
-  async #compareAndSet(text, seen) {
-    const saved = await write({
-      path: this.#apiPath,
-      params: {
-        cas: seen?.ModifyIndex ?? 0,
-        flags: seen?.Flags,
-        ttl: seen ? (await currentDetails(this.#key)).TTL : this.#newTtl || undefined,
-      },
-      body: seen?.hasCrLf ? text.replaceAll("\n", "\r\n") : text,
-      needs: rule("key", this.#key, "write"),
-    });
+  async #compareAndSet(text, seen, message) {
+    const change = {
+      key: this.#key,
+      value: seen?.hasCrLf ? text.replaceAll("\n", "\r\n") : text,
+      flags: seen?.Flags,
+      ttl: seen ? (await currentDetails(this.#key)).TTL : this.#newTtl || undefined,
+      modifyIndex: seen?.ModifyIndex ?? 0,
+    };
+    const saved = await compareAndSet(change, message);
     await this.#live?.refresh();
     if (!saved) throw new Error("Not saved: the key was changed meanwhile.");
     if (this.#draft) this.#draft.base = text; // the user may have typed on

@@ -2,11 +2,13 @@ import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { icon } from "../components/icons.js";
 import { checkbox } from "../components/lists.js";
-import { badge, heading, problem, valueOf } from "../components/widgets.js";
-import { liveQueries } from "../core/live.js";
+import { badge, elapsed, heading, problem, valueOf } from "../components/widgets.js";
+import { DAY_MILLIS, dateTime } from "../core/format.js";
+import { liveQueries, setLacksLeader } from "../core/live.js";
 import { link, route } from "../core/router.js";
-import { agent, prefers, togglePreference, token } from "../core/state.js";
+import { agent, cluster, prefers, togglePreference, token } from "../core/state.js";
 import { View } from "../core/view.js";
+import { watchLostServers } from "../health/lost-servers.js";
 import { LoginPage, OWN_TOKEN, logOut, needsLogin, openLogin } from "./login.js";
 import { SECTIONS } from "./sections.js";
 import { openShortcutHelp } from "./shortcuts.js";
@@ -23,6 +25,9 @@ export class AppShell extends View {
   #needsLogin;
 
   willUpdate() {
+    // The loss of the leader does not end blocking queries, so this polls. An error is that of an agent without servers.
+    const leader = this.watch({ path: "status/leader", params: { stale: "" }, pollMillis: 3000 });
+    setLacksLeader(leader.error ? leader.error.status >= 500 : leader.data === "");
     this.#needsLogin = needsLogin(this);
     if (this.#needsLogin !== false) this.#closePage();
     else if (this.#routeId !== route.id) void this.#openPage();
@@ -65,9 +70,7 @@ export class AppShell extends View {
   }
 
   render() {
-    // The loss of the leader does not end blocking queries.
-    const leader = this.watch({ path: "status/leader", pollMillis: 3000 }).data;
-    const connection = connectionState(leader !== "");
+    const connection = connectionState(watchLostServers(this));
     return html`
       <header class="row">
         <button class="skip" @click=${this.#focusPage}>Skip to content</button>
@@ -136,19 +139,33 @@ function navigationItem(section) {
 
 /**
  * Data that may be out of date is never shown without a warning.
- * @param {boolean} hasLeader
+ * @param {string[]} failedServers
  */
-function connectionState(hasLeader) {
+function connectionState(failedServers) {
   const queries = [...liveQueries];
-  const failed = queries.find((query) => query.error?.isTemporary);
+  const lost = failedServers.length > 0 ? `Unreachable servers: ${failedServers.join(", ")}.` : "";
+  const cause = route.section === "servers" ? nothing : html`<a href=${link("servers")}>Find the cause</a>`;
+  // Without a leader, a query that has never had data shows its error in its own place.
+  const failed = queries.find((it) => it.error?.isTemporary && (it.data !== undefined || !cluster.lacksLeader));
   if (failed) {
-    const since = failed.confirmedAt ? `Last update at ${new Date(failed.confirmedAt).toLocaleTimeString()}.` : "";
-    const warning = `This page may be out of date. ${since} Retrying after this error: ${failed.error?.message}`;
+    const since = failed.confirmedAt ? `Last update at ${dateTime(failed.confirmedAt)}.` : "";
+    const warning = `This page may be out of date. ${since} ${lost} Retrying after this error: ${failed.error?.message}`;
     return { badge: badge("critical", "Reconnecting"), warning };
   }
-  if (!hasLeader || queries.some((query) => !query.hasLeader)) {
-    const warning = "The cluster has no leader. This page shows the last state that a server knows.";
-    return { badge: badge("warning", "No leader"), warning };
+  if (cluster.lacksLeader || queries.some((query) => !query.hasLeader)) {
+    const since = Math.min(...queries.map((query) => query.staleSince ?? Infinity));
+    const warning = html`<span>
+      <strong>The cluster has no leader.</strong> ${lost} Nothing can be changed, and health is not updated.
+      <span aria-live="off">${staleness(since)}</span> ${cause}
+    </span>`;
+    return { badge: badge("critical", "No leader"), warning };
   }
   return { badge: badge("passing", "Live"), warning: "" };
+}
+
+/** @param {number} since Infinity if the page has no stored data; a year ago for a server that has restarted since */
+function staleness(since) {
+  if (since === Infinity) return nothing;
+  if (Date.now() - since > 364 * DAY_MILLIS) return "Stored data is stale, and its age is unknown.";
+  return html`Stored data is stale: it is ${elapsed(new Date(since).toISOString())} old.`;
 }

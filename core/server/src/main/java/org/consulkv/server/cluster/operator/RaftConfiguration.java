@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record RaftConfiguration(List<Server> servers, long index) {
   /// @param node the node's name; `(unknown)` if it is not in the pool
   /// @param address host and port of its server address
+  /// @param unreachable whether gossip does not show it as alive to the server that answers
   /// @param condition null unless the server reports that it is degraded
   public record Server(
       String id,
@@ -21,6 +22,7 @@ public record RaftConfiguration(List<Server> servers, long index) {
       String address,
       boolean leader,
       boolean voter,
+      boolean unreachable,
       @Nullable ConditionReport condition) {
     public static final JsonMapping<Server> JSON =
         JsonMapping.of(Server.class)
@@ -30,6 +32,7 @@ public record RaftConfiguration(List<Server> servers, long index) {
             .field("Leader")
             .computed("ProtocolVersion", TEXT, _ -> "3")
             .field("Voter")
+            .field("Unreachable", FieldOption.OMIT_EMPTY)
             .field("Condition", ConditionReport.JSON, FieldOption.OMIT_NULL);
   }
 

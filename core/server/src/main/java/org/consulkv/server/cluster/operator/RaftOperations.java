@@ -188,6 +188,7 @@ public final class RaftOperations {
                   host(peer, member),
                   status.leader().filter(peer.id()::equals).isPresent(),
                   peer.voter(),
+                  !peer.id().equals(status.id()) && (member == null || !member.isAlive()),
                   degraded.get(peer.id()));
             })
             .toList();

@@ -4,8 +4,11 @@ import static org.consulkv.server.format.json.FieldOption.OMIT_EMPTY;
 import static org.consulkv.server.format.json.FieldOption.OMIT_NULL;
 import static org.consulkv.server.format.json.JsonTypes.FLAG;
 import static org.consulkv.server.format.json.JsonTypes.INT32;
+import static org.consulkv.server.format.json.JsonTypes.TEXT;
+import static org.consulkv.server.format.json.JsonTypes.TIME;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.binary.Bytes;
@@ -24,6 +27,8 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.health.HealthReport;
+import org.consulkv.state.history.HistoryQueries;
+import org.consulkv.state.history.HistoryQueries.Version;
 import org.consulkv.state.kv.Key;
 import org.consulkv.state.kv.KvDetails;
 import org.consulkv.state.kv.KvEntry;
@@ -57,6 +62,8 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
 
   /// A subfolder has only its key.
   ///
+  /// @param preview the start of the value
+  /// @param last the last change, of which only the index is known unless the history retains it
   /// @param status null for a key without checks
   /// @param cause the end of the output of a check with that status, if the key is not passing and
   ///   the caller may see one
@@ -66,18 +73,28 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
       @Nullable Integer size,
       @Nullable Boolean locked,
       @Nullable String match,
+      String preview,
+      @Nullable LastChange last,
       Duration ttl,
       Duration expiresIn,
       @Nullable String status,
       String cause) {
     static Row ofFolder(String key) {
-      return new Row(key, true, null, null, null, Duration.ZERO, Duration.ZERO, null, "");
+      return new Row(key, true, null, null, null, "", null, Duration.ZERO, Duration.ZERO, null, "");
     }
   }
+
+  record LastChange(long index, @Nullable Instant time, String author, String message) {}
 
   /// @param total the number of rows on all pages
   /// @param exists whether the caller may read any key with the prefix
   public record Rows(List<Row> rows, long total, boolean exists) {
+    private static final JsonMapping<LastChange> LAST =
+        JsonMapping.of(LastChange.class)
+            .field("Index")
+            .computed("Time", TIME, LastChange::time, OMIT_NULL)
+            .field("AccessorID", "author", TEXT, OMIT_EMPTY)
+            .field("Message", OMIT_EMPTY);
     private static final JsonMapping<Row> ROW =
         JsonMapping.of(Row.class)
             .field("Key")
@@ -85,6 +102,8 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
             .field("Size", INT32, OMIT_NULL)
             .field("Locked", FLAG, OMIT_NULL)
             .field("Match", OMIT_NULL)
+            .field("Preview", OMIT_EMPTY)
+            .field("Last", LAST, OMIT_NULL)
             .field("TTL", OMIT_EMPTY)
             .field("ExpiresIn", OMIT_EMPTY)
             .field("Status", OMIT_NULL)
@@ -180,7 +199,6 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
     return -1;
   }
 
-  /// Values may be secrets, so only a search in values shows a part of them.
   private Row keyRow(Snapshot state, VisibleHealth health, KvEntry entry) {
     int match = inValues && !search.isEmpty() ? find(entry.value()) : -1;
     String excerpt =
@@ -195,10 +213,29 @@ public record FolderPage(Key prefix, String search, boolean inValues, boolean fa
         entry.value().length(),
         entry.session().isPresent(),
         excerpt,
+        preview(entry.value()),
+        lastChange(state, entry),
         details.ttl(),
         details.expiresIn(),
         health.hasChecks(key) ? health.status(key) : null,
         health.isPassing(key) ? "" : health.brief(key).map(FolderPage::cause).orElse(""));
+  }
+
+  /// Decodes only as many bytes as the characters can take, however long the value is.
+  private static String preview(Bytes value) {
+    Bytes start = value.slice(0, Math.min(value.length(), 4 * (PREVIEW_CHARS + 1)));
+    return Excerpts.of(start.toUtf8(), 0, PREVIEW_CHARS);
+  }
+
+  private static LastChange lastChange(Snapshot state, KvEntry entry) {
+    Version last =
+        HistoryQueries.isEnabled(state)
+            ? HistoryQueries.versions(state, entry.key(), 1).getFirst()
+            : null;
+    return last == null || last.timeMillis() == 0
+        ? new LastChange(entry.modifyIndex(), null, "", "")
+        : new LastChange(
+            last.index(), Instant.ofEpochMilli(last.timeMillis()), last.author(), last.message());
   }
 
   private static String cause(HealthReport report) {

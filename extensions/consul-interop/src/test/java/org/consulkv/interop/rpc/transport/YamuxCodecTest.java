@@ -151,7 +151,7 @@ class YamuxCodecTest {
         "Test.Other, 0, rpc: can't find method Test.Other",
         "raft.append, 0, rpc: can't find service raft.append",
         "Test, 0, rpc: service/method request ill-formed: Test",
-        "Test.Wait, 20000, the request to Test.Wait is longer than 16384 bytes"
+        "Test.Wait, 20000, the request is longer than 16384 bytes"
       })
   void refusesUnknownMethodsAndLongRequests(String method, int length, String error)
       throws MalformedException {

@@ -1,9 +1,8 @@
-package org.consulkv.cli.doctor;
+package org.consulkv.http.doctor;
 
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.consulkv.cli.json.JsonObject;
 
 /// Turns the faults that agents have recognized by themselves into findings.
 final class ServerFaults {
@@ -11,10 +10,10 @@ final class ServerFaults {
 
   /// Reports each degraded server once, and returns the problems by node name. Every server knows
   /// the conditions of the others, so the degraded one need not answer.
-  static Map<String, Problem> ofServers(List<JsonObject> agents, Report report) {
-    Map<String, JsonObject> degraded = new TreeMap<>();
-    for (JsonObject agent : agents) {
-      for (JsonObject condition : agent.objects("Conditions")) {
+  static Map<String, Problem> ofServers(List<Fact> agents, Report report) {
+    Map<String, Fact> degraded = new TreeMap<>();
+    for (Fact agent : agents) {
+      for (Fact condition : agent.objects("Conditions")) {
         String node = condition.text("Node");
         if (node.equals(agent.text("Node")) || !degraded.containsKey(node)) {
           degraded.put(node, condition);
@@ -26,7 +25,7 @@ final class ServerFaults {
       String cause = condition.text("Cause");
       String detail = condition.text("Detail");
       String evidence = node + ": " + cause + (detail.isEmpty() ? "" : " (" + detail + ")");
-      List<String> awaited = condition.list("Awaited").stream().map(JsonObject::textOf).toList();
+      List<String> awaited = condition.texts("Awaited");
       Problem problem = awaited.isEmpty() ? problem(cause) : Problem.AWAITS_VOTERS;
       problems.put(node, problem);
       report.cause(

@@ -1,7 +1,7 @@
-package org.consulkv.cli.doctor;
+package org.consulkv.http.doctor;
 
-import static org.consulkv.cli.doctor.Report.Severity.CRITICAL;
-import static org.consulkv.cli.doctor.Report.Severity.WARNING;
+import static org.consulkv.http.doctor.Report.Severity.CRITICAL;
+import static org.consulkv.http.doctor.Report.Severity.WARNING;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.consulkv.cli.json.JsonObject;
+import java.util.function.Consumer;
 
 /// Compares what the examined agents see of each server, to distinguish a failed server from a
 /// fault of the network or of a certificate.
@@ -23,12 +23,13 @@ final class Reachability {
   private static final int LOST_ATTEMPTS = 2;
 
   private final Report report;
+  private final Consumer<String> failed;
   private final Map<String, List<Link>> byServer = new TreeMap<>();
   private final Set<String> answered = new HashSet<>();
   private final Set<String> expired = new HashSet<>();
 
   /// The attempts of one agent to reach a server.
-  private record Link(String from, JsonObject probe) {
+  private record Link(String from, Fact probe) {
     String callError() {
       return probe.text("ServerError");
     }
@@ -50,15 +51,17 @@ final class Reachability {
     }
   }
 
-  Reachability(List<JsonObject> agents, Report report) {
+  /// @param failed receives the evidence for each server that no agent reaches
+  Reachability(List<Fact> agents, Report report, Consumer<String> failed) {
+    this.failed = failed;
     this.report = report;
-    for (JsonObject agent : agents) {
+    for (Fact agent : agents) {
       String node = agent.text("Node");
       answered.add(node);
-      if (agent.list("Faults").contains("certificate-expired")) {
+      if (agent.texts("Faults").contains("certificate-expired")) {
         expired.add(node);
       }
-      for (JsonObject probe : agent.objects("Links")) {
+      for (Fact probe : agent.objects("Links")) {
         byServer
             .computeIfAbsent(probe.text("Node"), _ -> new ArrayList<>())
             .add(new Link(node, probe));
@@ -67,7 +70,7 @@ final class Reachability {
   }
 
   /// Whether an error of TLS says that the dates of the peer's certificate were refused.
-  static boolean isExpiry(String error) {
+  private static boolean isExpiry(String error) {
     return error.contains("certificate has expired");
   }
 
@@ -82,15 +85,6 @@ final class Reachability {
       }
     });
     return explained;
-  }
-
-  /// Describes the servers that answered no agent.
-  List<String> silent() {
-    return byServer.values().stream()
-        .filter(links -> links.stream().noneMatch(link -> link.callError().isEmpty()))
-        .map(links ->
-            "no answer from " + links.getFirst().target() + ": " + links.getFirst().callError())
-        .toList();
   }
 
   private boolean explain(String server, List<Link> links) {
@@ -115,7 +109,7 @@ final class Reachability {
     }
     if (cut.size() == links.size()
         || (first.probe().isTrue("Failed") && !first.callError().contains("TLS"))) {
-      report.add(WARNING, Problem.SERVER_DOWN, first.target() + ": " + failure(first));
+      failed.accept(first.target() + ": " + failure(first));
       return true;
     }
     links.stream().filter(link -> !expired.contains(link.from())).forEach(this::ports);

@@ -1,7 +1,7 @@
-package org.consulkv.cli.doctor;
+package org.consulkv.http.doctor;
 
-import static org.consulkv.cli.doctor.Report.Severity.CRITICAL;
-import static org.consulkv.cli.doctor.Report.Severity.WARNING;
+import static org.consulkv.http.doctor.Report.Severity.CRITICAL;
+import static org.consulkv.http.doctor.Report.Severity.WARNING;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,8 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.consulkv.cli.doctor.Examination.Facts;
-import org.consulkv.cli.json.JsonObject;
+import org.consulkv.http.doctor.Examination.Facts;
 
 /// Judges facts. A fact that is missing causes no finding. The guide states the thresholds.
 ///
@@ -47,9 +46,9 @@ final class Diagnosis {
   private final Report report;
 
   /// The vitals of the agent that was asked, and of all servers that answered.
-  private final List<JsonObject> agents;
+  private final List<Fact> agents;
 
-  private final List<JsonObject> servers;
+  private final List<Fact> servers;
 
   /// Names and addresses of the servers that were reported as failed or degraded. Their other
   /// symptoms are left out.
@@ -58,10 +57,11 @@ final class Diagnosis {
   Diagnosis(Facts facts, Report report) {
     this.facts = facts;
     this.report = report;
-    Map<String, JsonObject> byNode = new LinkedHashMap<>();
+    Map<String, Fact> byNode = new LinkedHashMap<>();
     facts.agent().ifPresent(own -> byNode.put(own.text("Node"), own));
-    for (JsonObject server : facts.servers()) {
-      if (server.get("Vitals") instanceof JsonObject vitals) {
+    for (Fact server : facts.servers()) {
+      Fact vitals = server.object("Vitals");
+      if (vitals.json().isObject()) {
         byNode.putIfAbsent(vitals.text("Node"), vitals);
       }
     }
@@ -72,17 +72,17 @@ final class Diagnosis {
   void run() {
     Map<String, Problem> degraded = ServerFaults.ofServers(agents, report);
     down.addAll(degraded.keySet());
-    var network = new Reachability(agents, report);
-    down.addAll(network.run());
+    leader();
+    down.addAll(new Reachability(agents, report, this::serverDown).run());
     facts.agent().ifPresentOrElse(this::pool, this::publicFaults);
-    leader(network);
+
     failedMembers();
     releases();
     consulAgents();
     facts.health().ifPresent(this::health);
     clocks();
     snapshots();
-    for (JsonObject agent : agents) {
+    for (Fact agent : agents) {
       String node = agent.text("Node");
       report.examined(node);
 
@@ -96,7 +96,7 @@ final class Diagnosis {
       }
       protection(node, agent.object("Protection"));
       token(Problem.AGENT_TOKEN, agent, "AgentToken", "node:write for its node");
-      for (JsonObject certificate : agent.objects("Certificates")) {
+      for (Fact certificate : agent.objects("Certificates")) {
         certificate(node, certificate, agent.number("TimeMillis"));
       }
     }
@@ -104,11 +104,40 @@ final class Diagnosis {
     facts
         .agent()
         .ifPresent(own -> token(Problem.DNS_TOKEN, own, "DNSToken", "node:read and service:read"));
+    unexaminedServers();
   }
 
-  private void pool(JsonObject own) {
+  /// A server that a finding names is not named again. If that finding is ignored and there is no
+  /// other, the gap remains, so that the examination does not count as a success.
+  private void unexaminedServers() {
+    for (Fact server : facts.servers()) {
+      String node = server.text("Node");
+      if (!server.text("Error").isEmpty() && !(down.contains(node) && report.hasFindings())) {
+        report.skip(
+            "the server " + node,
+            server.text("Error"),
+            "Run \"consul doctor\" on that server, or read its log.");
+      }
+    }
+  }
+
+  /// Without a leader, a failed server is evidence for that, and no finding of its own.
+  private void serverDown(String evidence) {
+    if (lacksLeader()) {
+      report.add(CRITICAL, Problem.NO_LEADER, "no answer from " + evidence);
+    } else {
+      report.add(WARNING, Problem.SERVER_DOWN, evidence);
+    }
+  }
+
+  /// A server that is still loading its files has not heard from the others yet.
+  private boolean lacksLeader() {
+    return facts.leader().equals(Optional.of("")) && facts.loading().isEmpty();
+  }
+
+  private void pool(Fact own) {
     String joinError = own.text("JoinError");
-    if (own.list("Faults").contains("gossip-key")) {
+    if (own.texts("Faults").contains("gossip-key")) {
       report.cause(Problem.GOSSIP_KEY, own.text("Node") + ": " + joinError);
     } else if (!own.isTrue("Server") && own.objects("Links").isEmpty()) {
       report.cause(
@@ -143,17 +172,19 @@ final class Diagnosis {
     }
   }
 
-  private void leader(Reachability network) {
-    // A server that is still loading its files has not heard from the others yet.
-    boolean isLoading = !facts.loading().isEmpty();
-    if (!facts.leader().equals(Optional.of("")) || isLoading) {
+  private void leader() {
+    if (!lacksLeader()) {
       return;
     }
-    long voters = largest("Voters");
+    List<Fact> peers = facts.peers().stream().filter(peer -> peer.isTrue("Voter")).toList();
+    long voters = peers.isEmpty() ? largest("Voters") : peers.size();
     long expected = largest("BootstrapExpect");
-    long answering = servers.stream().filter(it -> it.object("Replica").isTrue("Voter")).count();
+    long answering =
+        peers.isEmpty()
+            ? servers.stream().filter(it -> it.object("Replica").isTrue("Voter")).count()
+            : peers.stream().filter(it -> !it.isTrue("Unreachable")).count();
     String evidence;
-    if (facts.servers().isEmpty() || servers.isEmpty()) {
+    if (peers.isEmpty() && (facts.servers().isEmpty() || servers.isEmpty())) {
       evidence = "no majority of the servers has elected a leader";
     } else if (voters > 0) {
       evidence =
@@ -174,7 +205,6 @@ final class Diagnosis {
       evidence = "the cluster has not formed, and no server has bootstrap_expect";
     }
     report.add(CRITICAL, Problem.NO_LEADER, evidence);
-    network.silent().forEach(server -> report.add(CRITICAL, Problem.NO_LEADER, server));
   }
 
   private long largest(String field) {
@@ -182,13 +212,19 @@ final class Diagnosis {
   }
 
   private void failedMembers() {
+    for (Fact peer : facts.peers()) {
+      if (peer.isTrue("Unreachable") && !down.contains(peer.text("Address"))) {
+        down.add(peer.text("Node"));
+        serverDown(peer.text("Node") + " at " + peer.text("Address"));
+      }
+    }
 
-    for (JsonObject member : facts.members()) {
+    for (Fact member : facts.members()) {
       if (member.number("Status") == FAILED && !down.contains(member.text("Name"))) {
         String evidence = member.text("Name") + " at " + member.text("Address");
         if (member.isTrue("Server")) {
           down.add(member.text("Name"));
-          report.add(WARNING, Problem.SERVER_DOWN, evidence);
+          serverDown(evidence);
         } else {
           report.add(WARNING, Problem.MEMBERS_FAILED, evidence);
         }
@@ -200,7 +236,7 @@ final class Diagnosis {
     Map<String, List<String>> byRelease = new TreeMap<>();
     boolean servesConsul =
         servers.stream().anyMatch(server -> server.object("Replica").isTrue("ConsulClients"));
-    for (JsonObject member : facts.members()) {
+    for (Fact member : facts.members()) {
       if (member.number("Status") == ALIVE && !(servesConsul && member.isTrue("OfConsul"))) {
         String release =
             member.text("Release").isEmpty()
@@ -217,9 +253,9 @@ final class Diagnosis {
 
   /// All servers see the same agents, so each is reported once.
   private void consulAgents() {
-    List<JsonObject> replicas = servers.stream().map(server -> server.object("Replica")).toList();
+    List<Fact> replicas = servers.stream().map(server -> server.object("Replica")).toList();
     replicas.stream()
-        .flatMap(replica -> replica.list("Unsupported").stream().map(JsonObject::textOf))
+        .flatMap(replica -> replica.texts("Unsupported").stream())
         .distinct()
         .forEach(agent -> report.add(WARNING, Problem.CONSUL_AGENT, agent));
     long stranded = replicas.stream().mapToLong(it -> it.number("StrandedAgents")).max().orElse(0);
@@ -228,10 +264,10 @@ final class Diagnosis {
     }
   }
 
-  private void health(JsonObject health) {
+  private void health(Fact health) {
     int voters = 0;
     int healthyVoters = 0;
-    for (JsonObject server : health.objects("Servers")) {
+    for (Fact server : health.objects("Servers")) {
       voters += server.isTrue("Voter") ? 1 : 0;
       healthyVoters += server.isTrue("Voter") && server.isTrue("Healthy") ? 1 : 0;
       if (server.isTrue("Healthy")
@@ -251,7 +287,7 @@ final class Diagnosis {
                 + server.text("LastIndex"));
       } else {
         down.add(server.text("Name"));
-        report.add(WARNING, Problem.SERVER_DOWN, named + ": it does not answer the leader");
+        serverDown(named + ": it does not answer the leader");
       }
     }
     if (voters > 0 && health.number("FailureTolerance") == 0) {
@@ -269,7 +305,7 @@ final class Diagnosis {
     }
   }
 
-  private void repair(JsonObject agent) {
+  private void repair(Fact agent) {
     long repaired = agent.object("Disk").number("RepairedMillis");
     if (repaired > 0 && agent.number("TimeMillis") - repaired < RECENT_REPAIR.toMillis()) {
       report.add(
@@ -279,7 +315,7 @@ final class Diagnosis {
     }
   }
 
-  private void replica(String node, JsonObject replica) {
+  private void replica(String node, Fact replica) {
     long used = replica.number("StoreBytes");
     long capacity = replica.number("CapacityBytes");
     long percent = used * 100 / Math.max(1, capacity);
@@ -296,8 +332,8 @@ final class Diagnosis {
               + percent
               + " %)");
     }
-    for (Object name : replica.list("Conflicts")) {
-      report.add(CRITICAL, Problem.CONSUL_SERVER, node + " sees " + JsonObject.textOf(name));
+    for (String name : replica.texts("Conflicts")) {
+      report.add(CRITICAL, Problem.CONSUL_SERVER, node + " sees " + name);
     }
     if (replica.isTrue("Leader") && replica.number("Differing") > 0) {
       report.add(
@@ -307,7 +343,7 @@ final class Diagnosis {
     }
   }
 
-  private void disk(String node, JsonObject disk, boolean server) {
+  private void disk(String node, Fact disk, boolean server) {
     if (disk.text("Path").isEmpty()) {
       if (server) {
         report.add(WARNING, Problem.NOT_PERSISTENT, node + " has no data directory");
@@ -339,7 +375,7 @@ final class Diagnosis {
     }
   }
 
-  private void protection(String node, JsonObject protection) {
+  private void protection(String node, Fact protection) {
     String policy = protection.text("ACLPolicy");
     if (!policy.equals("deny") || protection.isTrue("OpenWithoutToken")) {
       String setting =
@@ -367,7 +403,7 @@ final class Diagnosis {
     }
   }
 
-  private void token(Problem problem, JsonObject agent, String field, String needed) {
+  private void token(Problem problem, Fact agent, String field, String needed) {
     String reason =
         switch (agent.text(field)) {
           case "unknown" -> "its token does not exist";
@@ -387,7 +423,7 @@ final class Diagnosis {
     }
   }
 
-  private void certificate(String node, JsonObject certificate, long nowMillis) {
+  private void certificate(String node, Fact certificate, long nowMillis) {
     String named = node + ": the " + certificate.text("Purpose");
     if (!certificate.text("Error").isEmpty()) {
       report.add(
@@ -410,7 +446,7 @@ final class Diagnosis {
   }
 
   private void clocks() {
-    for (JsonObject server : facts.servers()) {
+    for (Fact server : facts.servers()) {
       long offset = server.number("ClockOffsetMillis");
       if (Math.abs(offset) >= CLOCK_SKEW.toMillis()) {
         report.add(
@@ -433,8 +469,8 @@ final class Diagnosis {
             .mapToLong(it -> it.object("Backups").number("LatestMillis"))
             .max()
             .orElse(0);
-    for (JsonObject server : servers) {
-      JsonObject backups = server.object("Backups");
+    for (Fact server : servers) {
+      Fact backups = server.object("Backups");
       if (backups.number("ErrorMillis") > latest) {
         report.add(
             WARNING, Problem.SNAPSHOT_FAILED, server.text("Node") + ": " + backups.text("Error"));
@@ -450,7 +486,7 @@ final class Diagnosis {
         .ifPresent(leader -> snapshotAge(leader, latest));
   }
 
-  private void snapshotAge(JsonObject leader, long latest) {
+  private void snapshotAge(Fact leader, long latest) {
     long interval = leader.object("Backups").number("IntervalMillis");
     // A change of the leader can delay a snapshot by one interval.
     long due = 2 * interval;

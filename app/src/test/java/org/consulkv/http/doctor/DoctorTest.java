@@ -1,10 +1,12 @@
-package org.consulkv.cli.doctor;
+package org.consulkv.http.doctor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consulkv.cli.CliRunner;
@@ -21,8 +24,11 @@ import org.consulkv.cli.json.JsonNumber;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
 import org.consulkv.cli.json.JsonWriter;
+import org.consulkv.server.engine.error.ApiException;
+import org.consulkv.server.format.json.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Each test changes the answers of a healthy cluster with the client agent `c` and three servers.
@@ -39,10 +45,11 @@ class DoctorTest {
       new JsonObject().put("FailureTolerance", 1).put("Servers", peers);
   private final Map<String, Integer> refused = new HashMap<>();
   private final JsonObject open = new JsonObject();
+  private final JsonObject raft = new JsonObject();
   private String refusal = "refused";
   private String leader = "10.0.0.1:8300";
   private String out = "";
-  private List<String> requests = List.of();
+  private final List<String> requests = new ArrayList<>();
 
   DoctorTest() {
     List.of("s1", "s2", "s3").forEach(this::addServer);
@@ -109,33 +116,58 @@ class DoctorTest {
             .put("LatestMillis", latest));
   }
 
+  /// Lets the agent's code examine the prepared answers, and the command print its report.
   private int run(String... flags) {
+    Map<String, Object> answers =
+        Map.of(
+            "agent/vitals",
+            own,
+            "internal/faults",
+            open,
+            "status/leader?stale",
+            leader,
+            "operator/vitals",
+            servers,
+            "operator/autopilot/health",
+            health,
+            "internal/ui/agents",
+            members,
+            "operator/raft/configuration?stale",
+            raft);
+    List<String> ignored =
+        Stream.of(flags)
+            .filter(it -> it.startsWith("-ignore="))
+            .map(it -> it.substring(8))
+            .toList();
+    String request =
+        "GET /v1/internal/doctor"
+            + (ignored.isEmpty() ? "" : "?ignore=" + String.join("&ignore=", ignored));
     try (var agent = new FakeAgent()) {
-      Map.of(
-              "agent/vitals",
-              own,
-              "internal/faults",
-              open,
-              "status/leader?stale=",
-              leader,
-              "operator/vitals",
-              servers,
-              "operator/autopilot/health",
-              health,
-              "internal/ui/agents",
-              members)
-          .forEach((path, body) -> {
-            int status = refused.getOrDefault(path, 200);
-            String text = status == 200 ? JsonWriter.compact(body) : refusal;
-            agent.on("GET /v1/" + path, status, text);
-          });
+      try {
+        Report.Result result =
+            new Examination(path -> answer(answers, path), new Report(ignored)).run();
+        var body = new ByteArrayOutputStream();
+        Json.write(body, false, json -> Report.JSON.write(json, result));
+        agent.on(request, refused.getOrDefault("internal/doctor", 200), body.toString(UTF_8));
+      } catch (ApiException e) {
+        agent.on(request, 400, String.valueOf(e.getMessage()));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
       CliRunner shell = CliRunner.of(agent);
       int status =
           shell.run(Stream.concat(Stream.of("doctor"), Stream.of(flags)).toArray(String[]::new));
       out = shell.out() + shell.err();
-      requests = agent.requests();
       return status;
     }
+  }
+
+  private CompletableFuture<Examination.Reply> answer(Map<String, Object> answers, String path) {
+    requests.add(path);
+    String name = path.substring("/v1/".length());
+    int status = refused.getOrDefault(name, 200);
+    String body = status == 200 ? JsonWriter.compact(requireNonNull(answers.get(name))) : refusal;
+    return CompletableFuture.completedFuture(new Examination.Reply(status, body));
   }
 
   /// @param expected the severity, the ID and the start of the first evidence; empty for none
@@ -230,7 +262,7 @@ class DoctorTest {
         new Case(
             "critical network-partitioned from c to s3",
             t -> t.link().put("ServerError", "timeout").put("GossipError", "timeout")),
-        new Case("critical no-server-answers ", t -> t.refused.put("status/leader?stale=", 500)),
+        new Case("critical no-server-answers ", t -> t.refused.put("status/leader?stale", 500)),
         new Case(
             "critical certificate-expires s3 at h:8300: its certificate has expired",
             t -> {
@@ -363,7 +395,7 @@ class DoctorTest {
     assertThat(faults().stream().map(fault -> fault.expected().split(" ", -1)[1]))
         .hasSameElementsAs(ids);
     assertThat(
-            Files.readAllLines(Path.of("../../docs/reference/doctor.md")).stream()
+            Files.readAllLines(Path.of("../docs/reference/doctor.md")).stream()
                 .filter(line -> line.matches("\\| `[a-z-]+` \\|.*"))
                 .map(line -> line.split("`", -1)[1]))
         .containsExactlyElementsOf(ids);
@@ -422,10 +454,47 @@ class DoctorTest {
   }
 
   @Test
+  void asksAServerForTheMissingVotersIfTheAgentCannotCheckTheToken() {
+    leader = "";
+    refused.putAll(Map.of("agent/vitals", 403, "operator/vitals", 403));
+    members.clear();
+    raft.put(
+        "Servers",
+        List.of(
+            parse("{'Node':'s1','Voter':true}"),
+            parse("{'Node':'s2','Address':'a','Voter':true,'Unreachable':true}")));
+
+    assertThat(run()).isEqualTo(2);
+    assertThat(out).contains("1 of 2 voters answered", "no answer from s2 at a");
+  }
+
+  @Test
   void noticesMembersThatTheTokenMayNotRead() {
     members.removeLast();
     assertThat(run()).isEqualTo(1);
     assertThat(out).contains("only 3 of the members", "node_prefix");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', no-leader", "10.0.0.1:8300, server-down"})
+  void namesADeadServerOnce(String address, String finding) {
+    leader = address;
+    servers.getLast().put("Vitals", null).put("Error", "refused");
+    Stream.of(own, server(0), server(1))
+        .forEach(agent ->
+            agent
+                .objects("Links")
+                .getFirst()
+                .put("ServerError", "refused")
+                .put("GossipError", "refused"));
+    members.getLast().put("Status", 4);
+    peers.getLast().put("Healthy", false).put("SerfStatus", "failed");
+
+    assertThat(run()).isEqualTo(2);
+    assertThat(out).containsOnlyOnce("s3").containsSubsequence(finding, "s3 at h:8300: refused");
+
+    assertThat(run("-ignore=" + finding)).isOne();
+    assertThat(out).contains("NOT EXAMINED: the server s3");
   }
 
   @Test
@@ -453,7 +522,7 @@ class DoctorTest {
 
   @Test
   void recognizesAnotherProgram() {
-    refused.put("agent/vitals", 404);
+    refused.put("internal/doctor", 404);
     assertThat(run()).isEqualTo(1);
     assertThat(out).contains("an agent of consul-kv");
   }

@@ -1,6 +1,6 @@
-package org.consulkv.cli.doctor;
+package org.consulkv.http.doctor;
 
-import java.util.Locale;
+import org.consulkv.base.text.Ascii;
 
 /// The kinds of findings, in the order of the report among those of equal rank. The guide has a row
 /// for each.
@@ -237,6 +237,6 @@ enum Problem {
 
   /// The name in reports and in `-ignore`.
   String id() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return Ascii.lower(name()).replace('_', '-');
   }
 }

@@ -1,0 +1,4 @@
+@NullMarked
+package org.consulkv.http.doctor;
+
+import org.jspecify.annotations.NullMarked;
