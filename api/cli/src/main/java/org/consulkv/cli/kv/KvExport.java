@@ -62,7 +62,12 @@ public final class KvExport extends ClientCommand {
             Stream.iterate(KvPair.next(response), Objects::nonNull, _ -> KvPair.next(response))
                 .map(pair -> {
                   progress.add(1);
-                  return entry(Objects.requireNonNull(pair), bindings);
+                  if (Objects.requireNonNull(pair).key().contains("\uFFFD")) {
+                    terminal.hint(
+                        "Some names are not UTF-8, and JSON has U+FFFD in their place. A snapshot"
+                            + " keeps them.");
+                  }
+                  return entry(pair, bindings);
                 })
                 .iterator();
         JsonWriter.print(entries, "\t", terminal::print);
