@@ -80,6 +80,39 @@ class NativeBehaviourTest {
     assertThat(agent.get("/v1/kv/k%E9?raw")).isEqualTo("200 file");
   }
 
+  @Test
+  void theNameOfTheWorkingDirectoryIsBytes() throws Exception {
+    assertThat(run("mkdir $'d\\xe9'; cd $'d\\xe9'; consul snapshot save s >/dev/null; ls"))
+        .isEqualTo("s\n");
+  }
+
+  @Test
+  void keysThatAreListedUnderOneNameAreNotMerged() throws Exception {
+    String script =
+        """
+        consul kv put $'same/\\xe8' 1; consul kv put $'same/\\xe9' 2
+        ! consul kv sync -to-files out same
+        """;
+    assertThat(run(script)).contains("Several keys are listed as");
+  }
+
+  @Test
+  void closedInputAndTheLimitOfOpenFilesAreTheUsers() throws Exception {
+    assertThat(run("! consul kv put c - <&-; ulimit -Sn 512; consul lock l 'ulimit -n'"))
+        .contains("Failed to read stdin: Bad file descriptor")
+        .endsWith("512\n");
+  }
+
+  @Test
+  void theDoctorWaitsOutARateLimit() throws Exception {
+    String script =
+        """
+        export CONSUL_HTTP_TOKEN=$(limited 1)
+        consul kv put spent 1; consul doctor || :
+        """;
+    assertThat(run(script)).contains("Examined").doesNotContain("rate limit exceeded");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -196,12 +196,16 @@ class AuditTest {
 
   @Test
   void hidesATokenAfterTheWrongSeparator() throws IOException {
+    String id = "6a1253d2-1785-24fd-91c2-f8e78c745511";
     try (RunningApi api = start("best-effort", false)) {
       api.send("", "PUT", "/v1/kv/a&token=" + MANAGEMENT + "?cas=0?token=" + MANAGEMENT, "");
+      api.send("", "GET", "/v1/kv/a?token%3D" + MANAGEMENT, "");
+      api.send("", "GET", "/v1/kv/a?" + id, "");
+      api.send("", "GET", "/v1/acl/tokens?filter=SecretID%3D%3D%22" + MANAGEMENT + "%22", "");
     }
     assertThat(events("Complete").toString())
         .contains("/v1/kv/a&token=<hidden>", "0?token=<hidden>")
-        .doesNotContain(MANAGEMENT);
+        .doesNotContain(MANAGEMENT, id);
   }
 
   @Test

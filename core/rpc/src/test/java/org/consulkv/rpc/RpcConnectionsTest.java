@@ -113,7 +113,7 @@ class RpcConnectionsTest {
   void failsForAnUnknownMethod() {
     RpcException unknown = failure(call("unheard.of", ""));
     assertThat(unknown.reason()).isEqualTo(Reason.UNREACHABLE);
-    assertThat(unknown).hasMessageContaining("unheard.of");
+    assertThat(unknown).hasMessageContaining("unknown method");
   }
 
   @Test
@@ -121,7 +121,7 @@ class RpcConnectionsTest {
     InetSocketAddress unusedPort = local(FreePort.next());
     RpcException failure = failure(client.call(unusedPort, "echo", Bytes.EMPTY, LONG));
     assertThat(failure.reason()).isEqualTo(Reason.UNREACHABLE);
-    assertThat(failure).hasMessageMatching("echo on \\S+: [^:]+");
+    assertThat(failure).hasMessageMatching("call to \\S+: [^:]+");
   }
 
   @Test

@@ -102,7 +102,9 @@ public final class Advice {
       return List.of("The agent expects TLS at this address.", useTls(failure));
     } else if (says(failure, "No cluster leader")) {
       return List.of(
-          "The servers have no leader: a majority of them must run and reach each other.", DOCTOR);
+          "The servers have no leader: a majority of them must run and reach each other. Until"
+              + " then, -stale reads what a server has.",
+          DOCTOR);
     } else if (says(failure, "No known Consul servers")) {
       return List.of(
           "The servers are down, or the agent has not joined them (\"consul join ADDRESS\").",

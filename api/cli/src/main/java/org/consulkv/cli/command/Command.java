@@ -24,8 +24,8 @@ public abstract class Command {
 
   /// The commands that scripts for Consul may call with arguments, and where that does no harm.
   private static final String IGNORING_ARGUMENTS =
-      "consul (members|info|version|reload|monitor|acl .* list|config list|operator (raft"
-          + " list-peers|autopilot (state|get-config)))";
+      "consul (members|info|version|reload|monitor|acl .* (list|read)|config (list|read)"
+          + "|operator (raft list-peers|autopilot (state|get-config)))";
 
   private static final int MAX_LISTED_FLAGS = 20;
 
@@ -134,7 +134,7 @@ public abstract class Command {
   private boolean acceptsArguments(List<String> arguments, Terminal terminal) {
     String usage = describe().usage();
     boolean isAgent = usage.startsWith("consul agent ");
-    if (isAgent || !usage.endsWith("[options]")) {
+    if (isAgent || !(usage.endsWith("[options]") || usage.equals(name()))) {
       terminal.hintAfter(isAgent ? "Unexpected extra" : TOO_MANY, () -> surplusHints(arguments));
       return true;
     }
@@ -223,6 +223,9 @@ public abstract class Command {
     }
     if (suggested.isEmpty() && error.text().matches(".*: -(k|insecure.*|(tls-)?skip-verify)")) {
       terminal.hint("To accept any certificate, set CONSUL_HTTP_SSL_VERIFY=false.");
+    } else if (error.text().endsWith(": -d") && name().equals("consul agent")) {
+      terminal.hint(
+          "An agent stays in the foreground. Run it with systemd, or append & in a shell.");
     } else if (suggested.isEmpty()) {
       ownOptions().ifPresent(terminal::hint);
     }

@@ -62,6 +62,10 @@ final class NextSteps {
       Give only an IP address. Ports have options of their own, such as -http-port.
       Unknown token:
       Put double quotes around text in HCL, as in policy = "write".
+      got: end of file
+      The file ends too early. Look for a brace, bracket or quote that is not closed.
+      invalid character '<'
+      That is HTML or XML, not JSON. The address of an agent has no path such as /ui.
       Unknown log level
       The levels are trace, debug, info, warn and error.
       invalid config entry kind

@@ -55,7 +55,12 @@ record SyncedPrefix(
           String name = pair.key().substring(prefix.length());
           byte[] value = pair.value();
           budget.charge(prefix, name, value.length);
-          values.put(name, value);
+          if (values.put(name, value) != null) {
+            throw new CommandError(
+                "Error! Several keys are listed as \""
+                    + pair.key()
+                    + "\", because their names are not UTF-8. Rename them.");
+          }
           flags.put(name, pair.flags());
         }
       }

@@ -83,6 +83,8 @@ public final class Lock extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.size() < 2) {
       return terminal.fail("Key prefix and child command must be specified");
+    } else if (arguments.get(1).matches("--?[a-zA-Z].*")) {
+      return terminal.fail("PROGRAM starts with a dash, but options come before PREFIX");
     } else if (holders.number() <= 0) {
       return terminal.fail("Lock holder limit must be positive");
     } else if ((limit.isSet() ? limit : timeout).duration().isNegative()) {

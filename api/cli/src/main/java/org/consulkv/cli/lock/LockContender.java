@@ -18,7 +18,7 @@ interface LockContender {
   /// @return whether the lock is still held
   boolean isStillHeld(Duration wait);
 
-  /// Whether the session still holds its key. It asks in a way that no limit of the token refuses.
+  /// Whether the lock is still held. It asks in a way that no limit of the token refuses a holder.
   boolean holdsKey();
 
   /// Releases the lock.

@@ -91,13 +91,7 @@ final class LockRequests {
     List<Pair> pairs = new ArrayList<>();
     if (response.status() == 200) {
       for (JsonObject entry : JsonObject.objectsOf(response.json())) {
-        pairs.add(
-            new Pair(
-                entry.text("Key"),
-                entry.text("Flags"),
-                entry.text("Session"),
-                entry.text("Value"),
-                entry.number("ModifyIndex")));
+        pairs.add(pair(entry));
       }
     } else {
       response.close();
@@ -105,18 +99,37 @@ final class LockRequests {
     return new ReadResult(pairs, answered < index ? 0 : answered);
   }
 
-  /// Whether a session holds a key. Unlike a read, this request passes the limit of its token.
-  boolean isHeldBy(String key, String session) {
-    var check =
-        new JsonObject().put("Verb", "check-session").put("Key", key).put("Session", session);
-    String body = JsonWriter.compact(List.of(new JsonObject().put("KV", check)));
-    Request request = client.put("/v1/txn").param("consistent", "");
-    Response response = send(request.body(body.getBytes(StandardCharsets.UTF_8)));
+  /// Reads a key that a session holds, and further keys. Unlike other reads, that of a lock's
+  /// holder passes the limit of its token.
+  ///
+  /// @return no pairs if the session does not hold the key, or another key is missing
+  ReadResult readHeld(String key, String session, String... further) {
+    List<JsonObject> parts = new ArrayList<>();
+    parts.add(
+        new JsonObject().put("Verb", "check-session").put("Key", key).put("Session", session));
+    for (String other : further) {
+      parts.add(new JsonObject().put("Verb", "get").put("Key", other));
+    }
+    parts.replaceAll(part -> new JsonObject().put("KV", part));
+    byte[] body = JsonWriter.compact(parts).getBytes(StandardCharsets.UTF_8);
+    Response response = send(client.put("/v1/txn").param("consistent", "").body(body));
     if (response.status() != 200 && response.status() != 409) {
       throw response.unexpected();
     }
-    response.close();
-    return response.status() == 200;
+    List<Pair> pairs = new ArrayList<>();
+    if (response.json() instanceof JsonObject outcome) {
+      JsonObject.objectsOf(outcome.list("Results")).forEach(it -> pairs.add(pair(it.object("KV"))));
+    }
+    return new ReadResult(pairs, 0);
+  }
+
+  private static Pair pair(JsonObject entry) {
+    return new Pair(
+        entry.text("Key"),
+        entry.text("Flags"),
+        entry.text("Session"),
+        entry.text("Value"),
+        entry.number("ModifyIndex"));
   }
 
   /// Writes a key and locks it for a session.

@@ -71,7 +71,7 @@ final class Mutex implements LockContender {
 
   @Override
   public boolean holdsKey() {
-    return kv.isHeldBy(key, session);
+    return kv.readHeld(key, session).of(key).session().equals(session);
   }
 
   @Override

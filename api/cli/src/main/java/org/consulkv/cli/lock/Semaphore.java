@@ -156,13 +156,16 @@ final class Semaphore implements LockContender {
 
   @Override
   public boolean isStillHeld(Duration wait) {
-    Holders current = read(wait);
+    return includesThis(read(wait));
+  }
+
+  private boolean includesThis(Holders current) {
     return current.holders().contains(session) && !current.lost().contains(session);
   }
 
   @Override
   public boolean holdsKey() {
-    return kv.isHeldBy(contenderKey, session);
+    return includesThis(parseHolders(kv.readHeld(contenderKey, session, lockKey)));
   }
 
   @Override

@@ -73,6 +73,9 @@ public final class SnapshotSave extends ClientCommand {
     }
     Request request = client.get("/v1/snapshot");
     Path file = Path.of(name(given, client));
+    if (given.endsWith("/") || Files.isDirectory(file)) {
+      return terminal.fail(failure() + ": " + given + " is a directory; add the name of a file");
+    }
     boolean toPipe = Pipes.isPipe(file);
     String beside = toPipe ? TemporaryFile.directory() + "/consul-snapshot" : given;
     Path unverified = Path.of(beside + ".unverified." + Long.toHexString(System.nanoTime()));

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.consulkv.base.text.AddressFormat;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.cache.view.NoViewException;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.dns.answer.CatalogAnswers;
@@ -140,7 +141,7 @@ final class AgentQueryHandler implements QueryHandler {
         .map(DnsQuery::question)
         .ifPresent(question ->
             LOG.atDebug()
-                .addKeyValue("name", question.getName())
+                .addKeyValue("name", Redaction.withoutIds(question.getName().toString()))
                 .addKeyValue("type", Type.string(question.getType()))
                 .addKeyValue("address", AddressFormat.ip(sender))
                 .log("DNS query received"));
@@ -359,7 +360,7 @@ final class AgentQueryHandler implements QueryHandler {
     (isExpected
             ? LOG.atDebug().addKeyValue("error", cause.getMessage())
             : LOG.atError().setCause(cause))
-        .addKeyValue("name", asked.question().getName())
+        .addKeyValue("name", Redaction.withoutIds(asked.question().getName().toString()))
         .log("failed to answer a DNS query");
     refuse(asked);
   }

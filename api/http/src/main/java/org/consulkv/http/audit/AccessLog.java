@@ -1,6 +1,7 @@
 package org.consulkv.http.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.consulkv.base.text.Redaction.HIDDEN;
 
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
@@ -9,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.AddressFormat;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.http.listener.Exchange;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.request.RequestPath;
@@ -35,11 +37,7 @@ public record AccessLog(RequestLog log) {
   private static final Pattern BEFORE_SECRET =
       Pattern.compile("/v1/(acl/(info|clone|destroy|token|rules/translate)|agent/token)/(?!self$)");
 
-  /// The ID of a token, a session or a prepared query can act as a credential. Its first group is
-  /// enough to recognize it. The paths of keys and of the catalog keep theirs.
-  private static final Pattern ID =
-      Pattern.compile("(\\p{XDigit}{8}-)(\\p{XDigit}{4}-){3}\\p{XDigit}{12}");
-
+  /// The paths of keys and of the catalog keep their IDs.
   private static final Pattern PATH_OF_DATA = Pattern.compile("/v1/(kv|catalog|health|agent)");
 
   /// A secret after the wrong separator, as in `/v1/kv/a&token=`, or the user of a URL.
@@ -84,7 +82,7 @@ public record AccessLog(RequestLog log) {
       path = pathWithoutSecrets(RequestPath.of(target).cleaned().encoded());
       var query = new StringJoiner("&", "?", "").setEmptyValue("");
       QueryString.of(target).forEach((name, value) -> query.add(parameter(name, value)));
-      return path + withoutIds(query.toString());
+      return path + Redaction.withoutIds(query.toString());
     } catch (RequestPath.Malformed | QueryString.Malformed _) {
       return path + "<malformed>";
     }
@@ -97,11 +95,11 @@ public record AccessLog(RequestLog log) {
       return path.substring(0, prefix.end())
           + AuditEvent.withoutSecrets(prefix.group(), path.substring(prefix.end()));
     }
-    return PATH_OF_DATA.matcher(path).lookingAt() ? path : withoutIds(path);
+    return PATH_OF_DATA.matcher(path).lookingAt() ? path : Redaction.withoutIds(path);
   }
 
   private static String parameter(String name, String value) {
-    String shown = HARMLESS_PARAMETER.matcher(name).matches() ? encoded(value) : AuditEvent.HIDDEN;
+    String shown = HARMLESS_PARAMETER.matcher(name).matches() ? encoded(value) : HIDDEN;
     return value.isEmpty() ? encoded(name) : encoded(name) + "=" + shown;
   }
 
@@ -110,10 +108,6 @@ public record AccessLog(RequestLog log) {
   }
 
   private static String withoutMisplaced(String text) {
-    return MISPLACED_SECRET.matcher(text).replaceFirst("$1" + AuditEvent.HIDDEN);
-  }
-
-  private static String withoutIds(String text) {
-    return ID.matcher(text).replaceAll("$1" + AuditEvent.HIDDEN);
+    return MISPLACED_SECRET.matcher(text).replaceFirst("$1" + HIDDEN);
   }
 }

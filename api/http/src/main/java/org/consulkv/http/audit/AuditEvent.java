@@ -1,5 +1,7 @@
 package org.consulkv.http.audit;
 
+import static org.consulkv.base.text.Redaction.HIDDEN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,6 +12,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.consulkv.base.text.Ascii;
 import org.consulkv.base.text.HostPort;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.http.request.QueryString;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.ports.rpc.CallAudit;
@@ -29,10 +32,8 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
   /// The parameters of a query up to this length are recorded completely.
   private static final int MAX_QUERY_LENGTH = 16_384;
 
-  static final String HIDDEN = "<hidden>";
-
   /// A token after the wrong separator, as in `/v1/kv/a&token=` or `?cas=0?token=`.
-  private static final Pattern MISPLACED_TOKEN = Pattern.compile("([?&;]token=)[\\w-]+");
+  private static final Pattern MISPLACED_TOKEN = Pattern.compile("((?:^|[?&;#])token=)[\\w-]+");
 
   /// The user and password in a URL, such as that of a key's check.
   private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*(?=@)");
@@ -67,9 +68,9 @@ record AuditEvent(UUID id, String type, Instant time, String accessor, ObjectNod
 
   /// A parameter that is repeated has an array of values.
   private static void putParameter(ObjectNode parameters, String name, String value) {
-    String key = withoutToken(name);
+    String key = Redaction.withoutIds(withoutToken(name));
     String shown =
-        SECRET_NAME.matcher(Ascii.lower(name)).find()
+        SECRET_NAME.matcher(Ascii.lower(name)).find() || value.contains("SecretID")
             ? HIDDEN
             : USER_INFO.matcher(withoutToken(value)).replaceFirst(HIDDEN);
     JsonNode before = parameters.get(key);

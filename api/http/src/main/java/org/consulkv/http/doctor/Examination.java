@@ -58,7 +58,13 @@ final class Examination {
       String loading) {}
 
   /// @param status 0 if there is no usable response
-  record Reply(int status, String body) {}
+  record Reply(int status, String body) {
+    /// Whether a rate limit has refused the request. Autopilot reports bad health with the same
+    /// status, but in JSON.
+    boolean isRefusal() {
+      return status == UNHEALTHY && !body.startsWith("{");
+    }
+  }
 
   /// @param api sends a GET request for a path, as the caller
   Examination(Function<String, CompletableFuture<Reply>> api, Report report) {
@@ -149,7 +155,7 @@ final class Examination {
   private Optional<Fact> read(String subject, String rule, Reply reply) {
     String advice = "Repair the problems above, or read the agent's log.";
     String reason = reply.body();
-    if (reply.status() == 200 || (reply.status() == UNHEALTHY && reason.startsWith("{"))) {
+    if (reply.status() == 200 || (reply.status() == UNHEALTHY && !reply.isRefusal())) {
       try {
         return Optional.of(
             new Fact(JsonReader.read(reason.getBytes(StandardCharsets.UTF_8), Integer.MAX_VALUE)));

@@ -9,6 +9,7 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.consulkv.http.doctor.Examination.Reply;
@@ -37,8 +38,12 @@ import org.consulkv.server.engine.operation.Placement;
 ///
 /// Threading: thread-safe. An examination runs on a virtual thread.
 public final class FindingsRoute {
-  /// Longer than an agent waits for servers, so that its own explanation arrives.
+  /// For a whole examination. Longer than an agent waits for servers, so that its own explanation
+  /// arrives.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /// The least time for a request, and the pause after one that a rate limit has refused.
+  private static final Duration MOMENT = Duration.ofSeconds(1);
 
   /// Enough for the list of 50,000 members.
   private static final long MAX_REPLY_BYTES = 16 << 20;
@@ -47,7 +52,8 @@ public final class FindingsRoute {
 
   /// Each examination holds the list of all members.
   private final FairQueue examinations =
-      FairQueue.forWork(4, QueueLimits.of(64, Duration.ofSeconds(10), Overload.of("examinations")));
+      FairQueue.forHolding(
+          4, QueueLimits.of(64, Duration.ofSeconds(10), Overload.of("examinations")));
 
   /// @param dispatcher opens a request of a client
   public FindingsRoute(BiFunction<HttpRequest, SocketAddress, RequestHandler> dispatcher) {
@@ -71,7 +77,9 @@ public final class FindingsRoute {
     }
     request.exchange().trace().waitUntilEnd(); // probes that time out are no slow request
     CallerId caller = request.callerId();
-    var examination = new Examination(path -> get(request.exchange(), path, token), report);
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+    var examination =
+        new Examination(path -> get(request.exchange(), path, token, deadlineNanos), report);
     request.follow(
         CompletableFuture.supplyAsync(
             () -> inTurn(caller, examination), Thread::startVirtualThread),
@@ -84,7 +92,21 @@ public final class FindingsRoute {
     }
   }
 
-  private CompletableFuture<Reply> get(Exchange client, String path, String token) {
+  private CompletableFuture<Reply> get(
+      Exchange client, String path, String token, long deadlineNanos) {
+    long leftNanos = Math.max(MOMENT.toNanos(), deadlineNanos - System.nanoTime());
+    var late = new Reply(0, "no answer within " + TIMEOUT.toSeconds() + " s");
+    Executor afterPause = CompletableFuture.delayedExecutor(MOMENT.toNanos(), TimeUnit.NANOSECONDS);
+    return send(client, path, token)
+        .completeOnTimeout(late, leftNanos, TimeUnit.NANOSECONDS)
+        .thenCompose(reply ->
+            reply.isRefusal() && leftNanos > MOMENT.toNanos()
+                ? CompletableFuture.completedFuture(path)
+                    .thenComposeAsync(same -> get(client, same, token, deadlineNanos), afterPause)
+                : CompletableFuture.completedFuture(reply));
+  }
+
+  private CompletableFuture<Reply> send(Exchange client, String path, String token) {
     var head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, path);
     head.headers().set("X-Consul-Token", token);
     var response = new CompletableFuture<Response>();
@@ -101,10 +123,7 @@ public final class FindingsRoute {
           }
         };
     client.loop().execute(() -> dispatcher.apply(head, client.client()).handle(receiver));
-    var late = new Reply(0, "no answer within " + TIMEOUT.toSeconds() + " s");
-    return response
-        .thenApplyAsync(FindingsRoute::read, Thread::startVirtualThread)
-        .completeOnTimeout(late, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return response.thenApplyAsync(FindingsRoute::read, Thread::startVirtualThread);
   }
 
   private static Reply read(Response response) {

@@ -34,10 +34,10 @@ enum Problem {
   NO_LEADER(
       "The cluster has no leader, so it accepts no writes",
       """
-      If a finding above names a cause, remove that first: a damaged server may be unable to vote. \
-      Start the missing servers, and open port 8300 between all servers. A new cluster waits for \
-      bootstrap_expect servers. If a majority is lost for good, follow "Recover from a lost \
-      majority" in the operations guide.\
+      If another finding names a cause, remove that first: a damaged server may be unable to vote. \
+      Start the missing servers, and open the server port (8300 by default) between them. A new \
+      cluster waits for bootstrap_expect servers. If a majority is lost for good, follow "Recover \
+      from a lost majority" in the operations guide.\
       """),
   DATA_DIFFERS(
       "The data of a server differs from that of the others",

@@ -141,6 +141,7 @@ final class NativeProcess extends Process {
         switch (error) {
           case ENOENT -> "No such file or directory";
           case EACCES -> "Permission denied";
+          case 8 -> "exec format error";
           default -> "errno " + error;
         };
     return new IOException("Cannot run program \"" + program + "\": " + reason);

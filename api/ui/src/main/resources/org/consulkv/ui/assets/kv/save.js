@@ -51,7 +51,8 @@ export function compareAndSet(change, message) {
 /**
  * Only a sync takes a message. It compares the index of all keys that start with the name, so this reads that index
  * first and then checks the key: if the sync succeeds, the key cannot have changed after the check. A change of another
- * such key only causes another attempt. A sync removes a TTL, which is therefore set again.
+ * such key only causes another attempt. A sync removes a TTL, which is therefore set again, unless someone else has
+ * written the key by then.
  * @param {Write} change
  * @param {string} message
  */
@@ -60,24 +61,26 @@ async function sync({ key, value, flags = "0", ttl, modifyIndex }, message) {
   const Value = btoa(Array.from(new TextEncoder().encode(value), (byte) => String.fromCharCode(byte)).join(""));
   const body = stringifyWithFlags({ Set: [{ Key: key, Value, Flags: flags }] });
   const needs = `${rule("key", key, "write")}\n${rule("key_prefix", key, "list")}`;
+  let Index;
   for (let attempt = 1; ; attempt++) {
     const list = await exchange({ path: `kv/${path}`, params: { keys: "", limit: 1 } });
     if (!list.ok && list.status !== 404) throw new ApiError(list.status, await list.text(), needs);
     if ((await currentIndex(path)) !== modifyIndex) return false;
     try {
-      await write({
+      ({ Index } = await write({
         path: `kv-sync/${path}`,
         params: { cas: list.headers.get("X-Consul-Index") ?? 0, message },
         body,
         needs,
-      });
+      }));
       break;
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 409) || attempt === SYNC_ATTEMPTS) throw error;
     }
   }
   if (ttl) {
-    await write({ path: `kv-renew/${path}`, params: { ttl } }).catch((error) => {
+    const parts = [{ KV: { Verb: "check-index", Key: key, Index } }, { KV: { Verb: "renew", Key: key, TTL: ttl } }];
+    await write({ path: "txn", body: JSON.stringify(parts) }).catch((error) => {
       throw new Error(`The value is saved, but without its TTL of ${ttl}. Set that again. ${error.message}`);
     });
   }

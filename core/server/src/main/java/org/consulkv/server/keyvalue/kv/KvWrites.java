@@ -38,6 +38,16 @@ public final class KvWrites {
 
   private KvWrites() {}
 
+  /// Whether this server's state has a key as locked by a session.
+  public static boolean isHeldBy(Context context, Key key, String session) {
+    return context
+        .snapshot()
+        .first(KvTable.ID, key, WatchSet.NONE)
+        .map(KvEntry::holder)
+        .filter(holder -> holder.text().equals(session))
+        .isPresent();
+  }
+
   /// @param maxBytes `limits.kv_max_value_size`
   /// @throws ApiException if the value is longer
   public static void requireSize(Key key, Bytes value, long maxBytes) {
@@ -90,13 +100,7 @@ public final class KvWrites {
     /// Others wait for the release of a lock that is held.
     @Override
     public boolean isEssential(Context context) {
-      return write instanceof KvCommand.Unlock unlock
-          && context
-              .snapshot()
-              .first(KvTable.ID, key(), WatchSet.NONE)
-              .map(KvEntry::holder)
-              .filter(holder -> holder.text().equals(unlock.session()))
-              .isPresent();
+      return write instanceof KvCommand.Unlock unlock && isHeldBy(context, key(), unlock.session());
     }
 
     @Override

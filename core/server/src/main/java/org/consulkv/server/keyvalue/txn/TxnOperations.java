@@ -8,6 +8,7 @@ import org.consulkv.server.engine.operation.Context;
 import org.consulkv.server.engine.permission.Authorizer;
 import org.consulkv.server.engine.permission.Caller;
 import org.consulkv.server.engine.permission.Permission;
+import org.consulkv.server.keyvalue.kv.KvWrites;
 import org.consulkv.state.Snapshot;
 import org.consulkv.state.txn.KvVerb;
 import org.consulkv.state.txn.TxnCommand;
@@ -26,12 +27,21 @@ public final class TxnOperations {
       return transaction.readOnly();
     }
 
-    /// The holder of a lock confirms it in this way, and must stop its work if it cannot.
+    /// The holder of a lock confirms it in this way, and must stop its work if it cannot. The
+    /// holder of a semaphore also reads the list of holders beside its key.
     @Override
     public boolean isEssential(Context context) {
-      return transaction.operations().size() == 1
-          && transaction.operations().getFirst() instanceof TxnOp.KvOp op
-          && op.verb() == KvVerb.CHECK_SESSION;
+      List<TxnOp> parts = transaction.operations();
+      return (parts.size() == 1 || (parts.size() == 2 && readsHolders(parts.getLast())))
+          && parts.getFirst() instanceof TxnOp.KvOp op
+          && op.verb() == KvVerb.CHECK_SESSION
+          && KvWrites.isHeldBy(context, op.key(), op.session());
+    }
+
+    private static boolean readsHolders(TxnOp part) {
+      return part instanceof TxnOp.KvOp op
+          && op.verb() == KvVerb.GET
+          && op.key().toString().endsWith("/.lock");
     }
 
     @Override
