@@ -131,7 +131,7 @@ final class CommandSuggestions {
     int total = 0;
     for (int i = 0; i < words.size() && !unmatched.isEmpty(); i++) {
       String word = words.get(i);
-      String match = Collections.max(unmatched, Comparator.comparing(it -> score(word, it)));
+      String match = Collections.max(unmatched, Comparator.comparingInt(it -> score(word, it)));
       int score = score(word, match);
       if (score > 0) {
         total += 2 * score;

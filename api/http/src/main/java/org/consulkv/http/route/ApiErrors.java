@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import org.consulkv.base.file.FileErrors;
 import org.consulkv.http.listener.Response;
 import org.consulkv.ports.LogException;
 import org.consulkv.server.engine.error.ApiException;
@@ -24,7 +25,7 @@ public final class ApiErrors {
       case CompletionException wrapped when wrapped.getCause() != null -> asApi(wrapped.getCause());
       case LogException log -> new ApiException(kind(log), message(log), log);
       case RuntimeException other
-          when other.getCause() instanceof IOException disk && isOfDisk(disk) -> {
+          when other.getCause() instanceof IOException disk && FileErrors.isOfDisk(disk) -> {
         LOG.error("HTTP request failed with an error of the disk", other);
         yield new ApiException(ErrorKind.STORAGE, describe(disk), other);
       }
@@ -34,13 +35,6 @@ public final class ApiErrors {
             ErrorKind.INTERNAL, "internal error, see the log of the agent", problem);
       }
     };
-  }
-
-  /// Java reports a failed write with only the text of the system.
-  private static boolean isOfDisk(IOException failure) {
-    return failure instanceof FileSystemException
-        || String.valueOf(failure.getMessage())
-            .matches(".*(No space left|quota exceeded|Read-only file|Input/output error).*");
   }
 
   /// Without the path, which is only for the log.
