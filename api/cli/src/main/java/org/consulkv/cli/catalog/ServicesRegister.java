@@ -1,6 +1,8 @@
 package org.consulkv.cli.catalog;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.consulkv.base.text.Quoting;
@@ -69,6 +71,9 @@ public final class ServicesRegister extends ClientCommand {
     List<JsonObject> services = new ArrayList<>();
     if (arguments.isEmpty()) {
       services.add(serviceFlags.definition());
+    }
+    if (hasMisplacedOptions() && !Files.exists(Path.of(arguments.getFirst()))) {
+      omitCorrectedOrder();
     }
     for (String file : arguments) {
       ServiceFile.explainName(

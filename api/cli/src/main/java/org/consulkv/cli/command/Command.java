@@ -264,6 +264,11 @@ public abstract class Command {
     return !correctedOrder.isEmpty();
   }
 
+  /// Omits the hint that corrects the order of options, because that line would fail too.
+  protected final void omitCorrectedOrder() {
+    correctedOrder = List.of();
+  }
+
   /// Returns only the usage for the commands whose arguments and settings can hold credentials.
   private String correctedLine() {
     String usage = describe().usage();

@@ -62,6 +62,8 @@ final class NextSteps {
       Give only an IP address. Ports have options of their own, such as -http-port.
       Unknown token:
       Put double quotes around text in HCL, as in policy = "write".
+      .yaml: invalid character|.yml: invalid character
+      Definitions are in HCL or JSON, not YAML. A file web.hcl has: service { name = "web" port = 80 }
       got: end of file
       The file ends too early. Look for a brace, bracket or quote that is not closed.
       invalid character '<'

@@ -19,6 +19,12 @@ import org.consulkv.cli.flag.FlagKind;
 
 /// `consul kv put`.
 public final class KvPut extends ClientCommand {
+  /// What other programs call the options for a key and its value.
+  private static final String DATA_OPTIONS = "(f|(from-)?file|key|value|data)";
+
+  private static final String DATA_HINT =
+      "KEY and DATA are arguments. DATA is the value, @FILE, or - for standard input.";
+
   private final Flag acquire =
       flags.toggle("acquire", "Locks the key for -session, and writes only if that succeeds");
   private final Flag base64 = flags.toggle("base64", "Decodes DATA from Base64 before writing it");
@@ -82,6 +88,8 @@ public final class KvPut extends ClientCommand {
       if (!hasMisplacedOptions()
           && arguments.stream().noneMatch(it -> it.matches("--?[a-zA-Z].*"))) {
         terminal.hint("The arguments are KEY and VALUE. Put quotes around a value with spaces.");
+      } else if (arguments.stream().anyMatch(it -> it.matches("--?" + DATA_OPTIONS + "(=.*)?"))) {
+        terminal.hint(DATA_HINT);
       }
       return ExitCode.FAILED;
     }
@@ -127,9 +135,8 @@ public final class KvPut extends ClientCommand {
 
   @Override
   protected int onInvalidFlags(FlagError error, Terminal terminal) {
-    if (error.text().matches(".*: -(f|(from-)?file|key|value|data)")) {
-      terminal.hint(
-          "KEY and DATA are arguments. DATA is the value, @FILE, or - for standard input.");
+    if (error.text().matches(".*: -" + DATA_OPTIONS)) {
+      terminal.hint(DATA_HINT);
     }
     return ExitCode.FAILED;
   }
