@@ -121,11 +121,14 @@ class CliTest {
           kv import config.yaml       | consul kv sync -expand
           kv import app.json          | @app.json
           kv put -file=f k            | @FILE
+          kv put k -file f            | @FILE
           kv export a b.json          | >
           lock -timeout=7d l true     | 168h
           keyring list                | option -list
           agent dev                   | option -dev
           maint on                    | option -enable
+          lock l --ttl=10s true       | options come before PREFIX
+          snapshot save ./            | is a directory
           lock jobs/nightly           | Example: consul lock
           kv put k v --ttl 60         | -ttl=60s
           kv get -rev=2 k             | A POINT is

@@ -140,6 +140,7 @@ public abstract class Command {
     }
     if (name().matches(IGNORING_ARGUMENTS) && !hasMisplacedOptions()) {
       terminal.error("Warning: this command takes no arguments, and ignores them");
+      terminal.hintAfter("Must specify", () -> List.of(describeSurplus()));
       return true;
     }
     terminal.error(TOO_MANY + " (expected 0, got " + arguments.size() + ")");
