@@ -189,8 +189,12 @@ class FailureAdviceTest {
     if (corrected == null) {
       assertThat(shell.err()).contains("connection refused").doesNotContain("Options come");
     } else {
+      String rule =
+          corrected.endsWith("[options]")
+              ? "Give everything as options"
+              : "Options come before arguments";
       assertThat(shell.err())
-          .endsWith("Options come before arguments: consul " + corrected + "\n")
+          .endsWith(rule + ": consul " + corrected + "\n")
           .doesNotContain("s3cret");
     }
   }

@@ -68,6 +68,7 @@ class IgnoredInputTest {
           "writeKey?grpc",
           "writeKey?http",
           "writeKey?tcp",
+          "updateCheck?presence",
           "uiReadFolder?values",
           "uiReadKeyHealth?all",
           "listKeyVersions?recurse",

@@ -130,6 +130,10 @@ public final class Doctor extends ClientCommand {
       return "For HTTPS, start the address with https://, and set CONSUL_CACERT. If the agent"
           + " verifies clients, also set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY.";
     }
+    if (status == 403) {
+      return "Pass a token that a proxy in between accepts, and check that the agent's"
+          + " block_endpoints allows /v1/internal/doctor.";
+    }
     if (status != 0) {
       return "Run the command again, or read the agent's log.";
     }
