@@ -168,12 +168,12 @@ final class ServiceRegistration implements Registration {
     registered = true;
 
     presence.maintain(agents.at(definedAt, agents.timeout()), target, body);
-    holders.stream()
-        .filter(address -> !address.equals(definedAt))
-        .forEach(former -> {
-          leave(former, LEAVE_TIMEOUT);
-          holders.remove(former); // it may be gone for good
-        });
+    for (String former : Set.copyOf(holders)) {
+      if (!former.equals(definedAt)) {
+        leave(former, LEAVE_TIMEOUT);
+        holders.remove(former); // it may be gone for good
+      }
+    }
   }
 
   /// Returns false if the agent does not know the instance.

@@ -134,7 +134,10 @@ public abstract class Command {
   private boolean acceptsArguments(List<String> arguments, Terminal terminal) {
     String usage = describe().usage();
     boolean isAgent = usage.startsWith("consul agent ");
-    if (isAgent || !(usage.endsWith("[options]") || usage.equals(name()))) {
+    // As Consul's does, keygen ignores its arguments without a warning.
+    boolean hasNone =
+        usage.endsWith("[options]") || (usage.equals(name()) && !usage.equals("consul keygen"));
+    if (isAgent || !hasNone) {
       terminal.hintAfter(isAgent ? "Unexpected extra" : TOO_MANY, () -> surplusHints(arguments));
       return true;
     }

@@ -3,6 +3,7 @@ package org.consulkv.faults.bounds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ class LargeHeadsTest {
       node.client().put("/v1/agent/check/register", "{\"Name\":\"c\",\"TTL\":\"1h\"}").reply();
       node.client().put("/v1/kv/k?check-ttl=1h", "").reply();
       for (int i = 0; i < 190; i++) {
-        var socket = new Socket("127.0.0.1", settings.ports().http());
+        var socket = new Socket(InetAddress.getLoopbackAddress(), settings.ports().http());
         sockets.add(socket);
         String head = " HTTP/1.1\r\nHost: a\r\nAccept: application/x-ndjson\r\n\r\n";
         String target = start + "x".repeat(i % 2 == 0 ? 600_000 : 60_000);
