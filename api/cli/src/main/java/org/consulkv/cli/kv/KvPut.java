@@ -19,7 +19,7 @@ import org.consulkv.cli.flag.FlagKind;
 
 /// `consul kv put`.
 public final class KvPut extends ClientCommand {
-  /// What other programs call the options for a key and its value.
+  /// The options that other programs have for a key and its value.
   private static final String DATA_OPTIONS = "(f|(from-)?file|key|value|data)";
 
   private static final String DATA_HINT =
