@@ -241,7 +241,7 @@ class NativeBehaviourTest {
     assertThat(run(script)).contains("status 429").endsWith("200\n");
   }
 
-  /// The other program reads the lock itself. A lease lasts nine seconds.
+  /// The other program reads the lock itself. A lease lasts nine seconds. `pool` is a semaphore.
   @Test
   void aLockOutlastsAnotherProgramThatExceedsTheLimitButNotItsKey() throws Exception {
     String script =
@@ -249,12 +249,15 @@ class NativeBehaviourTest {
         token=$(limited 20)
         consul lock -token=$token kept 'touch kept; sleep 14; echo finished' & kept=$!
         consul lock -token=$token lost 'touch lost; sleep 600' & lost=$!
-        await test -e kept -a -e lost
+        consul lock -token=$token -n=2 pool 'trap "touch stopped; exit" TERM; touch pool; sleep 600 & wait' &
+        await test -e kept -a -e lost -a -e pool
         curl -s "$CONSUL_HTTP_ADDR/v1/kv/kept/.lock?token=$token&n=[1-99999999]" --rate 500/s >/dev/null &
         wait $kept
         consul lock -timeout=1s kept echo free
-        consul kv delete lost/.lock
+        test ! -e stopped
+        consul kv delete lost/.lock; consul kv delete pool/.lock
         wait $lost || echo "lost $?"
+        await test -e stopped
         """;
     assertThat(run(script)).contains("finished\n", "free\n", "lost 1\n");
   }

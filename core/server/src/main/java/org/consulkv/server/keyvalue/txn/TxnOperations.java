@@ -32,16 +32,21 @@ public final class TxnOperations {
     @Override
     public boolean isEssential(Context context) {
       List<TxnOp> parts = transaction.operations();
-      return (parts.size() == 1 || (parts.size() == 2 && readsHolders(parts.getLast())))
+      return !parts.isEmpty()
           && parts.getFirst() instanceof TxnOp.KvOp op
           && op.verb() == KvVerb.CHECK_SESSION
+          && (parts.size() == 1 || (parts.size() == 2 && readsHolders(parts.getLast(), op)))
           && KvWrites.isHeldBy(context, op.key(), op.session());
     }
 
-    private static boolean readsHolders(TxnOp part) {
+    /// A semaphore has the keys `PREFIX/SESSION` and `PREFIX/.lock`.
+    private static boolean readsHolders(TxnOp part, TxnOp.KvOp check) {
+      String held = check.key().toString();
+      String folder = held.substring(0, held.lastIndexOf('/') + 1);
       return part instanceof TxnOp.KvOp op
           && op.verb() == KvVerb.GET
-          && op.key().toString().endsWith("/.lock");
+          && held.equals(folder + check.session())
+          && op.key().toString().equals(folder + ".lock");
     }
 
     @Override
