@@ -42,8 +42,8 @@ public final class FindingsRoute {
   /// arrives.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /// The least time for a request, and the pause after one that a rate limit has refused.
-  private static final Duration MOMENT = Duration.ofSeconds(1);
+  /// The pause after a request that a rate limit has refused. Also the shortest timeout of one.
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /// Enough for the list of 50,000 members.
   private static final long MAX_REPLY_BYTES = 16 << 20;
@@ -82,11 +82,11 @@ public final class FindingsRoute {
         new Examination(path -> get(request.exchange(), path, token, deadlineNanos), report);
     request.follow(
         CompletableFuture.supplyAsync(
-            () -> inTurn(caller, examination), Thread::startVirtualThread),
+            () -> examine(caller, examination), Thread::startVirtualThread),
         result -> request.json(json -> Report.JSON.write(json, result)));
   }
 
-  private Report.Result inTurn(CallerId caller, Examination examination) {
+  private Report.Result examine(CallerId caller, Examination examination) {
     try (FairQueue.Slot _ = examinations.await(caller)) {
       return examination.run();
     }
@@ -94,13 +94,14 @@ public final class FindingsRoute {
 
   private CompletableFuture<Reply> get(
       Exchange client, String path, String token, long deadlineNanos) {
-    long leftNanos = Math.max(MOMENT.toNanos(), deadlineNanos - System.nanoTime());
+    long leftNanos = Math.max(RETRY_DELAY.toNanos(), deadlineNanos - System.nanoTime());
     var late = new Reply(0, "no answer within " + TIMEOUT.toSeconds() + " s");
-    Executor afterPause = CompletableFuture.delayedExecutor(MOMENT.toNanos(), TimeUnit.NANOSECONDS);
+    Executor afterPause =
+        CompletableFuture.delayedExecutor(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
     return send(client, path, token)
         .completeOnTimeout(late, leftNanos, TimeUnit.NANOSECONDS)
         .thenCompose(reply ->
-            reply.isRefusal() && leftNanos > MOMENT.toNanos()
+            reply.isRefusal() && leftNanos > RETRY_DELAY.toNanos()
                 ? CompletableFuture.completedFuture(path)
                     .thenComposeAsync(same -> get(client, same, token, deadlineNanos), afterPause)
                 : CompletableFuture.completedFuture(reply));
