@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// A configuration record that follows the keys of one or more folders. [Kv#configuration(String,
 /// Class)] creates it.
 ///
-/// Threading: thread-safe; the watches of the folders take turns through a lock, and write to
+/// Threading: thread-safe; a lock serializes the callbacks of the folders' watches, which write to
 /// volatile fields.
 ///
 /// @param <T> the type of the record
