@@ -15,7 +15,7 @@ import org.consulkv.server.format.json.JsonReader;
 
 /// Decodes the bodies of requests. One with more than [RequestBudget#SMALL_VALUES] or
 /// [#SMALL_DIGITS] can take a second, so it waits for the turn of its caller on another thread. Its
-/// request is then admitted again, and continues with the result (ADR 0702).
+/// request is then admitted again, and continues with the result (ADR 0467).
 ///
 /// Threading: thread-safe; called on the event loop of each request.
 public final class BodyDecoder {
