@@ -1,5 +1,5 @@
-# Alert rules for Prometheus. docs/guides/monitoring.md has the scrape configuration, and what to do about each alert.
-# They expect one job for each datacenter, with a name that starts with consul-kv, and telemetry.disable_hostname = true.
+# Prometheus alert rules. docs/guides/monitoring.md has the scrape configuration and a runbook for each alert.
+# They expect one job per datacenter, with a name that starts with consul-kv, and telemetry.disable_hostname = true.
 groups:
   - name: consul-kv
     rules:
@@ -13,7 +13,7 @@ groups:
           summary: No server reports metrics, so the other alerts cannot fire.
           guide: docs/guides/monitoring.md#consulnoservermetrics
 
-      # A follower that has a leader reports that it is healthy, so a leader that is only not scraped causes no alert.
+      # Followers report healthy while they have a leader, so a failed scrape of the leader does not fire this alert.
       - alert: ConsulNoLeader
         expr: max by (job) (consul_server_isLeader + consul_autopilot_healthy) == 0
         for: 2m
@@ -22,7 +22,7 @@ groups:
           summary: The cluster has no leader and accepts no writes.
           guide: docs/guides/monitoring.md#consulnoleader
 
-      # Only the leader knows the health of the other servers. Its instance is dropped, so an election resets no timer.
+      # Only the leader knows the servers' health. Dropping the instance label keeps elections from resetting the timer.
       - alert: ConsulNoFailureTolerance
         expr: |
           max by (job) (
@@ -31,7 +31,7 @@ groups:
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: The failure of one more server stops all writes.
+          summary: One more server failure would stop all writes.
           guide: docs/guides/monitoring.md#consulnofailuretolerance
 
       - alert: ConsulServerUnhealthy
@@ -39,7 +39,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: A server has failed, or does not keep up with the leader.
+          summary: A server is down or lags behind the leader.
           guide: docs/guides/monitoring.md#consulserverunhealthy
 
       - alert: ConsulServerSick
@@ -47,7 +47,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: A server runs, but does not make progress.
+          summary: A server is degraded or repairing itself.
           guide: docs/guides/monitoring.md#consulserversick
 
       - alert: ConsulServerDamaged
@@ -55,7 +55,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: A server has damaged data, and cannot repair itself.
+          summary: A server has corrupt data and has not repaired itself.
           guide: docs/guides/monitoring.md#consulserverdamaged
 
       - alert: ConsulWaitsForServer
@@ -71,16 +71,16 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: Prometheus cannot read the metrics of an agent.
+          summary: Prometheus cannot scrape an agent.
           guide: docs/guides/monitoring.md#consulscrapefailing
 
-      # A rolling restart causes at most one election for each server.
+      # A rolling restart causes at most one election per server.
       - alert: ConsulFrequentElections
         expr: changes(max by (job) (consul_raft_term)[15m:15s]) > max by (job) (consul_members_servers) + 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The servers elect a leader again and again.
+          summary: Leader elections are unusually frequent.
           guide: docs/guides/monitoring.md#consulfrequentelections
 
       - alert: ConsulSlowWrites
@@ -90,7 +90,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: A write takes more than 250 ms on average.
+          summary: The average write latency is above 250 ms.
           guide: docs/guides/monitoring.md#consulslowwrites
 
       - alert: ConsulDataDiffers
@@ -98,28 +98,28 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: A server has other data than the leader.
+          summary: A server's data has diverged from the leader's.
           guide: docs/guides/monitoring.md#consuldatadiffers
 
       - alert: ConsulOldServerRuns
         expr: max by (job) (consul_members_conflicting_servers) > 0
         labels: { severity: critical }
         annotations:
-          summary: A server of Consul runs beside the servers that have replaced it.
+          summary: A Consul server is running after the migration.
           guide: docs/guides/monitoring.md#consuloldserverruns
 
       - alert: ConsulUnsupportedAgent
         expr: max by (job) (consul_members_unsupported_agents) > 0
         labels: { severity: warning }
         annotations:
-          summary: The release or a proxy of a client agent of Consul is not supported.
+          summary: A Consul client agent has an unsupported release or proxy.
           guide: docs/guides/monitoring.md#consulunsupportedagent
 
       - alert: ConsulRemovalBrakeHolds
         expr: max by (job, kind) (consul_removal_brake_holds) > 0
         labels: { severity: warning }
         annotations:
-          summary: So much fails at once that the leader holds back its automatic removal.
+          summary: Automatic removal is paused because too much is failing at once.
           guide: docs/guides/monitoring.md#consulremovalbrakeholds
 
       - alert: ConsulBelowHealthThreshold
@@ -135,7 +135,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The data takes more than 80 % of the memory that a server has for it.
+          summary: The data uses more than 80 % of a server's memory capacity.
           guide: docs/guides/monitoring.md#consulmemorynearlyfull
 
       - alert: ConsulDiskNearlyFull
@@ -143,7 +143,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: A server may soon have no space for its log or its next snapshot.
+          summary: A server is running out of disk space for its Raft log and snapshots.
           guide: docs/guides/monitoring.md#consuldisknearlyfull
 
       - alert: ConsulSnapshotsFailing
@@ -151,10 +151,10 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The leader failed to save its last scheduled snapshot.
+          summary: The last scheduled snapshot failed.
           guide: docs/guides/monitoring.md#consulsnapshotsfailing
 
-      # Certificates of auto_encrypt are valid for 72 hours, and are renewed while more than 21 hours are left.
+      # auto_encrypt certificates are valid for 72 hours, and are renewed while more than 21 hours are left.
       - alert: ConsulAgentCertificateExpiring
         expr: |
           (consul_agent_tls_cert_expiry < 14 * 86400 and max_over_time(consul_agent_tls_cert_expiry[4d]) > 4 * 86400)
@@ -162,7 +162,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: The certificate of an agent expires soon.
+          summary: An agent's TLS certificate expires soon.
           guide: docs/guides/monitoring.md#consulagentcertificateexpiring
 
       - alert: ConsulServiceAuthorityExpiring
@@ -170,5 +170,5 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: The certificate that signs for services expires within 30 days.
+          summary: The service CA certificate expires within 30 days.
           guide: docs/guides/monitoring.md#consulserviceauthorityexpiring

@@ -114,7 +114,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: consul-kv }
             exp_annotations:
-              summary: The failure of one more server stops all writes.
+              summary: One more server failure would stop all writes.
               guide: docs/guides/monitoring.md#consulnofailuretolerance
       - { alertname: ConsulServerUnhealthy, eval_time: 29m, exp_alerts: [] }
       - alertname: ConsulServerUnhealthy
@@ -122,7 +122,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: A server has failed, or does not keep up with the leader.
+              summary: A server is down or lags behind the leader.
               guide: docs/guides/monitoring.md#consulserverunhealthy
       - { alertname: ConsulScrapeFailing, eval_time: 14m, exp_alerts: [] }
       - alertname: ConsulScrapeFailing
@@ -130,7 +130,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv, instance: c }
             exp_annotations:
-              summary: Prometheus cannot read the metrics of an agent.
+              summary: Prometheus cannot scrape an agent.
               guide: docs/guides/monitoring.md#consulscrapefailing
       - { alertname: ConsulNoLeader, eval_time: 30m, exp_alerts: [] }
 
@@ -148,7 +148,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: A server has failed, or does not keep up with the leader.
+              summary: A server is down or lags behind the leader.
               guide: docs/guides/monitoring.md#consulserverunhealthy
 
   - name: four elections, and later one each minute
@@ -163,7 +163,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: The servers elect a leader again and again.
+              summary: Leader elections are unusually frequent.
               guide: docs/guides/monitoring.md#consulfrequentelections
 
   - name: writes take 200 ms, and later 400 ms
@@ -178,7 +178,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: A write takes more than 250 ms on average.
+              summary: The average write latency is above 250 ms.
               guide: docs/guides/monitoring.md#consulslowwrites
 
   - name: the data of a server differs
@@ -193,7 +193,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: consul-kv }
             exp_annotations:
-              summary: A server has other data than the leader.
+              summary: A server's data has diverged from the leader's.
               guide: docs/guides/monitoring.md#consuldatadiffers
 
   - name: a server of Consul returns
@@ -207,7 +207,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: consul-kv }
             exp_annotations:
-              summary: A server of Consul runs beside the servers that have replaced it.
+              summary: A Consul server is running after the migration.
               guide: docs/guides/monitoring.md#consuloldserverruns
 
   - name: an unsupported agent of Consul joins
@@ -221,7 +221,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: The release or a proxy of a client agent of Consul is not supported.
+              summary: A Consul client agent has an unsupported release or proxy.
               guide: docs/guides/monitoring.md#consulunsupportedagent
 
   - name: the memory of the smaller server fills
@@ -238,7 +238,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv, instance: a }
             exp_annotations:
-              summary: The data takes more than 80 % of the memory that a server has for it.
+              summary: The data uses more than 80 % of a server's memory capacity.
               guide: docs/guides/monitoring.md#consulmemorynearlyfull
 
   - name: the log outgrows the free space
@@ -253,7 +253,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv, instance: a }
             exp_annotations:
-              summary: A server may soon have no space for its log or its next snapshot.
+              summary: A server is running out of disk space for its Raft log and snapshots.
               guide: docs/guides/monitoring.md#consuldisknearlyfull
 
   - name: the snapshot of a former leader failed, and later that of the leader
@@ -270,7 +270,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: The leader failed to save its last scheduled snapshot.
+              summary: The last scheduled snapshot failed.
               guide: docs/guides/monitoring.md#consulsnapshotsfailing
 
   - name: certificates with 14 days, 22 hours and 12 hours left
@@ -286,11 +286,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv, instance: file }
             exp_annotations:
-              summary: The certificate of an agent expires soon.
+              summary: An agent's TLS certificate expires soon.
               guide: docs/guides/monitoring.md#consulagentcertificateexpiring
           - exp_labels: { severity: warning, job: consul-kv, instance: not-renewed }
             exp_annotations:
-              summary: The certificate of an agent expires soon.
+              summary: An agent's TLS certificate expires soon.
               guide: docs/guides/monitoring.md#consulagentcertificateexpiring
 
   - name: the authority for services has 30 days left
@@ -304,7 +304,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv }
             exp_annotations:
-              summary: The certificate that signs for services expires within 30 days.
+              summary: The service CA certificate expires within 30 days.
               guide: docs/guides/monitoring.md#consulserviceauthorityexpiring
 
   - name: hung-disk for a moment, and then lastingly
@@ -318,7 +318,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv, cause: hung-disk }
             exp_annotations:
-              summary: A server runs, but does not make progress.
+              summary: A server is degraded or repairing itself.
               guide: docs/guides/monitoring.md#consulserversick
 
   - name: the removal brake holds a service
@@ -332,7 +332,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: consul-kv, kind: instances }
             exp_annotations:
-              summary: So much fails at once that the leader holds back its automatic removal.
+              summary: Automatic removal is paused because too much is failing at once.
               guide: docs/guides/monitoring.md#consulremovalbrakeholds
 
   - name: damaged-files for a moment, and then lastingly
@@ -346,7 +346,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: consul-kv, cause: damaged-files }
             exp_annotations:
-              summary: A server has damaged data, and cannot repair itself.
+              summary: A server has corrupt data and has not repaired itself.
               guide: docs/guides/monitoring.md#consulserverdamaged
 
   - name: a service below its threshold for a moment, and then lastingly

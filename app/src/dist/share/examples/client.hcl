@@ -4,11 +4,11 @@ bind_addr  = "10.0.1.1"
 datacenter = "dc1"
 data_dir   = "/opt/consul"
 
-# Access control, TLS and gossip encryption. The join file is from `consul secure init`; only the first start reads it.
+# ACLs, TLS and gossip encryption. `consul secure init` creates the join file, which is read only at the first start.
 secure      = true
 secure_join = "/etc/consul.d/secrets/join-client.json"
 
 retry_join = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
 
-# When the agent is stopped or the machine restarts, it counts as failed and keeps its entry in the catalog.
+# A stopped agent is marked as failed instead of leaving, so its node stays in the catalog across restarts.
 leave_on_terminate = false

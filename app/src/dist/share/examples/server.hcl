@@ -4,7 +4,7 @@ bind_addr  = "10.0.0.1"
 datacenter = "dc1"
 data_dir   = "/opt/consul"
 
-# Access control, TLS and gossip encryption. The join file is from `consul secure init`; only the first start reads it.
+# ACLs, TLS and gossip encryption. `consul secure init` creates the join file, which is read only at the first start.
 secure      = true
 secure_join = "/etc/consul.d/secrets/join-server.json"
 
@@ -29,12 +29,12 @@ snapshot_agent {
   local_storage { path = "/var/backups/consul" }
 }
 
-# Former values of keys, for "consul kv history", "diff" and "rollback".
+# Key history, for "consul kv history", "diff" and "rollback".
 kv_history {
   enabled = true
 }
 
-# The web interface at /ui/, which also explains an outage. It asks for a token.
+# The web interface at /ui/. It asks for a token, and also works during an outage.
 ui_config {
   enabled = true
 }

@@ -4,7 +4,7 @@ service {
   port = 8080
   tags = ["v1"]
 
-  # With access control: the SecretID from `consul acl token create -service-identity=web`.
+  # With ACLs: the SecretID from `consul acl token create -service-identity=web`.
   # token = "…"
 
   check {

@@ -395,7 +395,7 @@ class DoctorTest {
     assertThat(faults().stream().map(fault -> fault.expected().split(" ", -1)[1]))
         .hasSameElementsAs(ids);
     assertThat(
-            Files.readAllLines(Path.of("../docs/reference/doctor.md")).stream()
+            Files.readAllLines(Path.of("../docs/guides/doctor.md")).stream()
                 .filter(line -> line.matches("\\| `[a-z-]+` \\|.*"))
                 .map(line -> line.split("`", -1)[1]))
         .containsExactlyElementsOf(ids);

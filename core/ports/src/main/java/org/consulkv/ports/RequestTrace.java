@@ -29,7 +29,7 @@ public final class RequestTrace {
     NONE.isFixed = true;
   }
 
-  /// The names are keys in log lines; docs/reference/monitoring.md explains each.
+  /// The names are keys in log lines; docs/guides/monitoring.md explains each.
   public enum Phase {
     RECEIVING,
     QUEUE,

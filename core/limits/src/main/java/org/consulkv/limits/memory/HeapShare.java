@@ -3,8 +3,8 @@ package org.consulkv.limits.memory;
 /// The shares of the heap, apart from a server's state. [MemoryPlan] applies them to a process.
 ///
 /// The arguments are the scope, the divisors of the heap on a server and on a client agent (0 if
-/// that role does not use the share), and the maximum in MiB. `docs/reference/sizing.md` has the
-/// same table.
+/// that role does not use the share), and the maximum in MiB. `docs/reference/operations.md` has
+/// the same table.
 public enum HeapShare {
   /// Requests, frames and gossip that are being received or parsed.
   INPUT(Scope.PROCESS, 8, 8),

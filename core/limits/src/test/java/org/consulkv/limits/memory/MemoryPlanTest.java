@@ -105,7 +105,7 @@ class MemoryPlanTest {
   @Test
   void theReferenceListsEveryShareWithItsSizes() throws IOException {
     List<String> documented =
-        Files.readAllLines(Path.of("../../docs/reference/sizing.md")).stream()
+        Files.readAllLines(Path.of("../../docs/reference/operations.md")).stream()
             .dropWhile(line -> !line.startsWith("| share |"))
             .takeWhile(line -> line.startsWith("|"))
             .skip(2)
