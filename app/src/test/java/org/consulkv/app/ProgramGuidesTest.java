@@ -22,9 +22,10 @@ class ProgramGuidesTest {
 
   @Test
   void nginxFollowsThePassingKeys(@TempDir Path folder) throws Exception {
+    String guide = ShellExamples.page("guides", "key-health.md");
     ShellExamples.verify(
-        ShellExamples.page("guides", "nginx.md"),
-        "",
+        ShellExamples.section(guide, "Configure a load balancer from keys"),
+        ShellExamples.section(guide, "nginx"),
         folder,
         Path.of(Programs.executable("nginx")));
   }

@@ -140,6 +140,14 @@ final class ShellExamples {
     return blocks.results().map(block -> block.group(1)).collect(Collectors.joining());
   }
 
+  /// Returns the text from a heading up to the next heading of any level.
+  static String section(String page, String heading) {
+    Matcher section =
+        Pattern.compile("(?ms)^##+ \\Q" + heading + "\\E$.*?(?=^##|\\z)").matcher(page);
+    assertThat(section.find()).as("the page has the heading %s", heading).isTrue();
+    return section.group();
+  }
+
   /// Tests run in the directory of the module or in that of the project.
   static String page(String section, String name) throws IOException {
     Path page = Path.of("docs", section, name);
