@@ -48,7 +48,7 @@ class MigrationGuideTest {
         TestAgent next = MigrationTest.secured("new-1", TOKEN)) {
       for (String section : sections) {
         String title = section.lines().findFirst().orElseThrow();
-        (title.equals("Go back") ? next : old).put(key, title);
+        (title.equals("Roll back to Consul") ? next : old).put(key, title);
 
         for (String line : blockLines("```sh\n", section)) {
           // The page says to add this flag after an earlier run, which the line before has made.
@@ -63,7 +63,7 @@ class MigrationGuideTest {
                   + flags);
         }
 
-        if (!title.equals("Prepare")) {
+        if (!title.equals("Prepare a separate cluster")) {
           assertThat(List.of(old.get(key), next.get(key))).containsOnly("200 " + title);
         }
       }
