@@ -12,7 +12,7 @@
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Most classes spend their time waiting. Those that measure response times are @Isolated. -->
+    <!-- Most classes spend their time waiting. Those that use all processors are @Isolated. -->
     <test.concurrent>true</test.concurrent>
     <test.threads>3</test.threads>
   </properties>
@@ -59,6 +59,11 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -81,22 +86,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The clients of the long form never pause, so one test class uses the whole machine. -->
-    <profile>
-      <id>long-faults</id>
-      <activation>
-        <property>
-          <name>faults</name>
-          <value>long</value>
-        </property>
-      </activation>
-      <properties>
-        <test.concurrent>false</test.concurrent>
-        <!-- Without the optimizing compiler, encrypting a flood would take the processors from the server. -->
-        <test.jvm.options>-XX:TieredStopAtLevel=4</test.jvm.options>
-      </properties>
-    </profile>
-  </profiles>
 </project>

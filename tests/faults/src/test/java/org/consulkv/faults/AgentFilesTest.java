@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
@@ -17,15 +16,14 @@ import org.consulkv.faults.node.Filesystem;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Faults of the files outside the Raft log, including the agent's own log.
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @FaultTier
 class AgentFilesTest {
   private static final String CHECK = "{\"Name\":\"ttl\",\"TTL\":\"10m\"}";
@@ -52,7 +50,7 @@ class AgentFilesTest {
       node.launch();
 
       Await.until(
-          Duration.ofMinutes(1),
+          TimeLimits.HANG,
           () ->
               node.client().get("/v1/agent/self") instanceof Answer.Reply reply
                   && reply.body().contains(id),
@@ -104,7 +102,7 @@ class AgentFilesTest {
                 "agent/checks",
                 "status/leader",
                 "kv/key?stale")) {
-          assertThat(client.get("/v1/" + path, Duration.ofSeconds(15)))
+          assertThat(client.get("/v1/" + path))
               .as(path)
               .isInstanceOfSatisfying(
                   Answer.Reply.class, reply -> assertThat(reply.status()).as(path).isEqualTo(200));

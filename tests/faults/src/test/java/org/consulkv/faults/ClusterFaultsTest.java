@@ -14,6 +14,7 @@ import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.faults.workload.CheckedKeys;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.faults.workload.WatchedKeys;
@@ -25,17 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A cluster on separate hosts, with clients at every agent, during a sequence of faults.
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class ClusterFaultsTest {
   private static final int CLIENTS = 12;
   private static final int WATCHERS = 30;
-
-  /// The long form runs on an otherwise idle machine.
-  private static final Duration RECOVERY = Duration.ofSeconds(TestScale.isLong() ? 5 : 30);
-
-  /// An agent of Consul takes longer after it was cut off from all servers.
-  private static final Duration CONSUL_RECOVERY = Duration.ofSeconds(60);
 
   private final TestScale scale = TestScale.ofThisRun();
 
@@ -43,7 +38,7 @@ class ClusterFaultsTest {
   Path folder;
 
   static List<TestScale.FaultSequence> faultSequences() {
-    return Shard.ofThisRun().of(TestScale.ofThisRun().faultSequences());
+    return TestScale.ofThisRun().faultSequences();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -79,13 +74,13 @@ class ClusterFaultsTest {
         WatchedKeys watched = WatchedKeys.start(agents, WATCHERS, scale.seed());
         CheckedKeys checked = CheckedKeys.start(own, scale.seed())) {
       RandomDelays delays = new RandomDelays(scale.seed());
-      for (Fault fault : sequence.faults()) {
+      for (Fault fault : TimeSlice.ofThisRun().each(sequence.faults())) {
         delays.pause(Duration.ofMillis(500), Duration.ofMillis(1_500));
         Runnable heal = fault.inject(cluster);
         delays.pause(scale.faultFrom(), scale.faultTo());
         heal.run();
-        Duration recovery = WriteAvailability.untilAllTakeWrites(own, RECOVERY);
-        Duration later = WriteAvailability.untilAllTakeWrites(ofConsul, CONSUL_RECOVERY);
+        Duration recovery = WriteAvailability.untilAllTakeWrites(own);
+        Duration later = WriteAvailability.untilAllTakeWrites(ofConsul);
         report(
             "%s, %d servers: all accept writes %d ms after the fault was healed, Consul's agent"
                 + " %d ms later; %d operations so far",

@@ -15,6 +15,7 @@ import org.consulkv.faults.disk.FaultyDisk;
 import org.consulkv.faults.disk.PowerCut;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// In each round, one server has a disk fault, and a crash or a partition follows before it has
 /// recovered. The seed chooses the faults, the server, the damaged bytes and the pauses.
-@Timeout(value = 40, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class CombinedDiskFaultsTest {
   private static final int ROUNDS_PER_CLUSTER = TestScale.isLong() ? 10 : 4;
@@ -50,13 +51,11 @@ class CombinedDiskFaultsTest {
     List<DiskFault> faults = new ArrayList<>(List.of(DiskFault.values()));
     faults.removeIf(fault -> fault.isLatent() && !TestScale.isLong());
     Collections.shuffle(faults, new Random(seed));
-    return Shard.ofThisRun()
-        .of(
-            faults.stream()
-                .gather(Gatherers.windowFixed(ROUNDS_PER_CLUSTER))
-                .limit(TestScale.isLong() ? faults.size() : 1)
-                .map(some -> Arguments.of(seed, some))
-                .toList());
+    return faults.stream()
+        .gather(Gatherers.windowFixed(ROUNDS_PER_CLUSTER))
+        .limit(TestScale.isLong() ? faults.size() : 1)
+        .map(some -> Arguments.of(seed, some))
+        .toList();
   }
 
   @ParameterizedTest(name = "seed {0}: {1}")
@@ -67,7 +66,7 @@ class CombinedDiskFaultsTest {
       servers.underLoad(
           seed,
           () -> {
-            for (int round = 0; round < faults.size(); round++) {
+            for (int round : TimeSlice.ofThisRun().repetitions(2, faults.size())) {
               List<Fault> others = round % 2 == 0 ? CRASHES : PARTITIONS;
               Fault other = others.get(seeds.nextInt(others.size()));
               long hits = run(servers, faults.get(round), other, new Random(seeds.nextLong()));

@@ -5,23 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.FileCorruption;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.IndexedWrites;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @FaultTier
 class CorruptFilesTest {
   private static final int VALUE_BYTES = 100;
@@ -156,7 +153,7 @@ class CorruptFilesTest {
       List<Path> before = node.files(SNAPSHOT);
       keys.write(120);
       Await.until(
-          Duration.ofSeconds(20),
+          TimeLimits.HANG,
           () -> !node.files(SNAPSHOT).equals(before),
           () -> "a snapshot is written" + node.tail());
     }

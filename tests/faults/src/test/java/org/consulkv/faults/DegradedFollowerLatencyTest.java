@@ -19,6 +19,7 @@ import org.consulkv.faults.disk.FaultyDisk;
 import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.tier.FaultTier;
 import org.consulkv.testkit.tier.LongFaultsOnly;
 import org.junit.jupiter.api.Test;
@@ -29,13 +30,18 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /// Prints the 99th percentiles of reads and writes with and without a degraded follower. They
 /// depend on the machine, so the test only requires that the requests succeed.
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 @LongFaultsOnly
 @Isolated
 class DegradedFollowerLatencyTest {
+  /// A warm-up, and a measurement with and without each fault.
+  private static final int PHASES = 7;
+
   private static final Duration PHASE =
-      Duration.ofSeconds(Long.getLong("faults.latency_seconds", 30));
+      TimeSlice.ofThisRun()
+          .cap(Duration.ofSeconds(PHASES * Long.getLong("faults.latency_seconds", 30)))
+          .dividedBy(PHASES);
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

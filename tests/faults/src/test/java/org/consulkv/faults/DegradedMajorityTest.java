@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
@@ -21,17 +20,17 @@ import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Disk faults that leave no majority of healthy servers.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
 class DegradedMajorityTest {
   /// Longer than it takes to detect a slow disk, to elect a leader or to start a repair.
@@ -67,8 +66,7 @@ class DegradedMajorityTest {
       cluster.nodes().forEach(server -> fault.inject(server, random));
       cluster.nodes().forEach(fault::awaitReached);
 
-      observe(
-          () -> WriteAvailability.untilAllTakeWrites(cluster.nodes(), DiskCluster.WRITES_RESUME));
+      observe(() -> WriteAvailability.untilAllTakeWrites(cluster.nodes()));
 
       assertThat(DiskCluster.term(cluster))
           .as("term with %s: %s", fault, cluster.tails())
@@ -81,8 +79,8 @@ class DegradedMajorityTest {
     servers.underLoad(
         seed,
         () -> {
-          for (int cuts = TestScale.isLong() ? 8 : 2; cuts > 0; cuts--) {
-            PowerCut cut = cuts % 2 == 0 ? PowerCut.TEARS_WRITES : PowerCut.REORDERS_WRITES;
+          for (int round : TimeSlice.ofThisRun().repetitions(2, TestScale.isLong() ? 8 : 2)) {
+            PowerCut cut = round % 2 == 0 ? PowerCut.TEARS_WRITES : PowerCut.REORDERS_WRITES;
             cut.inject(cluster.nodes(), random);
             cluster.nodes().forEach(Node::launch);
             servers.awaitRecovered();
@@ -147,7 +145,7 @@ class DegradedMajorityTest {
     nodes.forEach(Node::launch);
     for (Node node : nodes) {
       Await.until(
-          DiskCluster.RECOVERY,
+          TimeLimits.HANG,
           () -> !node.isRunning() || node.client().get("/v1/agent/ready") instanceof Answer.Reply,
           () -> "the server answers" + node.tail());
       assertThat(node.isRunning()).as("the server runs%s", node.tail()).isTrue();

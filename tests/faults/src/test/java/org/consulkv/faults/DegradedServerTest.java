@@ -1,7 +1,6 @@
 package org.consulkv.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.consulkv.faults.DiskCluster.WRITES_RESUME;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +19,8 @@ import org.consulkv.faults.disk.FaultyDisk;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Timeout;
@@ -30,12 +31,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// One server of three has a disk fault, while clients use all of them.
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 @Isolated
 class DegradedServerTest {
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
+
+  /// Shorter than a sync of [DiskFault#VERY_SLOW]. One of any number of attempts must meet it.
   private static final Duration PROMPT = Duration.ofSeconds(1);
+
   private static final int CASES_PER_CLUSTER = 12;
   private static final List<Case> SHORT_FORM =
       List.of(
@@ -74,16 +78,14 @@ class DegradedServerTest {
     if (selected.isEmpty() && !TestScale.isLong()) {
       return List.of(SHORT_FORM);
     }
-    return Shard.ofThisRun()
-        .of(
-            Stream.of(DiskFault.values())
-                .flatMap(fault -> Stream.of(Role.values()).map(role -> new Case(fault, role)))
-                .filter(one -> Pattern.compile(selected).matcher(one.toString()).find())
-                .collect(Collectors.partitioningBy(one -> DiskCluster.needsOldFiles(one.fault())))
-                .values()
-                .stream()
-                .flatMap(cases -> cases.stream().gather(Gatherers.windowFixed(CASES_PER_CLUSTER)))
-                .toList());
+    return Stream.of(DiskFault.values())
+        .flatMap(fault -> Stream.of(Role.values()).map(role -> new Case(fault, role)))
+        .filter(one -> Pattern.compile(selected).matcher(one.toString()).find())
+        .collect(Collectors.partitioningBy(one -> DiskCluster.needsOldFiles(one.fault())))
+        .values()
+        .stream()
+        .flatMap(cases -> cases.stream().gather(Gatherers.windowFixed(CASES_PER_CLUSTER)))
+        .toList();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -91,7 +93,10 @@ class DegradedServerTest {
   void theClusterContinuesAndTheServerReturns(List<Case> cases) {
     try (var servers = new DiskCluster(folder, cases.stream().map(Case::fault).toList())) {
       servers.underLoad(
-          seed, () -> servers.withStaleReads(() -> cases.forEach(one -> run(servers, one))));
+          seed,
+          () ->
+              servers.withStaleReads(
+                  () -> TimeSlice.ofThisRun().sample(cases).forEach(one -> run(servers, one))));
     }
   }
 
@@ -110,14 +115,13 @@ class DegradedServerTest {
           PROBE_PAUSE,
           () ->
               longestMillis.accumulateAndGet(
-                  WriteAvailability.untilAllTakeWrites(healthy, WRITES_RESUME).toMillis(),
-                  Math::max));
+                  WriteAvailability.untilAllTakeWrites(healthy).toMillis(), Math::max));
       one.fault().inject(degraded, random);
       one.fault().awaitReached(degraded);
       if (one.fault().hindersWrites()) {
         awaitBypassed(cluster, degraded);
       }
-      WriteAvailability.untilAllTakeWrites(healthy, WRITES_RESUME);
+      WriteAvailability.untilAllTakeWrites(healthy);
       delays.pause(Duration.ofSeconds(1), Duration.ofSeconds(TestScale.isLong() ? 15 : 2));
       FaultyDisk.of(degraded).heal();
       long healed = System.nanoTime();
@@ -136,15 +140,15 @@ class DegradedServerTest {
   /// Waits until the server does not lead, admits its fault, and still serves its clients promptly.
   private static void awaitBypassed(Cluster cluster, Node degraded) {
     Await.until(
-        WRITES_RESUME,
+        TimeLimits.HANG,
         () -> !cluster.leader().equals(degraded),
         () -> "the leader steps down" + degraded.tail());
     Await.until(
-        WRITES_RESUME,
+        TimeLimits.HANG,
         () -> !DiskCluster.isReady(degraded),
         () -> "the server is not ready" + degraded.tail());
     Await.until(
-        WRITES_RESUME,
+        TimeLimits.HANG,
         () -> writesAndReadsPromptly(degraded),
         () -> "the server answers promptly" + degraded.tail());
   }

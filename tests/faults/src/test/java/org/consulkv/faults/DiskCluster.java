@@ -21,6 +21,7 @@ import org.consulkv.faults.node.Endpoint;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
 
@@ -28,8 +29,6 @@ import org.consulkv.testkit.machine.Await;
 ///
 /// Threading: confined to its creator.
 final class DiskCluster implements AutoCloseable {
-  static final Duration WRITES_RESUME = Duration.ofSeconds(15);
-  static final Duration RECOVERY = Duration.ofSeconds(90);
 
   private static final int CLIENTS = 6;
   private static final String OLD_KEY = "/v1/kv/old";
@@ -79,7 +78,8 @@ final class DiskCluster implements AutoCloseable {
       awaitRecovered();
       faults.run();
       long before = load.done();
-      Await.until(RECOVERY, () -> load.done() > before + 100, () -> "answers" + cluster.tails());
+      Await.until(
+          TimeLimits.HANG, () -> load.done() > before + 100, () -> "answers" + cluster.tails());
       load.stop();
       load.check();
       System.out.println(load.done() + " operations were checked");
@@ -126,7 +126,7 @@ final class DiskCluster implements AutoCloseable {
             .isEmpty();
         awaitRecovered();
       }
-      Await.until(RECOVERY, () -> allHave(file), () -> "all servers have " + file);
+      Await.until(TimeLimits.HANG, () -> allHave(file), () -> "all servers have " + file);
     }
   }
 
@@ -139,16 +139,16 @@ final class DiskCluster implements AutoCloseable {
     for (Node server : cluster.nodes()) {
       server.awaitServing();
       Await.until(
-          RECOVERY,
+          TimeLimits.HANG,
           () -> isReady(server),
           () -> server.settings().name() + " is ready" + server.tail());
     }
-    Voters.awaitAllSee(cluster.nodes(), RECOVERY);
-    WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
+    Voters.awaitAllSee(cluster.nodes());
+    WriteAvailability.untilAllTakeWrites(cluster.nodes());
     long written = raftStatistic(cluster.leader(), "applied_index");
     for (Node server : cluster.nodes()) {
       Await.until(
-          RECOVERY,
+          TimeLimits.HANG,
           () -> isReady(server) && raftStatistic(server, "applied_index") >= written,
           () -> server.settings().name() + " applies index " + written + server.tail());
     }

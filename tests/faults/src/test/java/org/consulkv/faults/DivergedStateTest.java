@@ -7,24 +7,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A server applies another value than the others, although all checksums of its files are right.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class DivergedStateTest {
   private static final String VALUE = "the right value";
@@ -47,7 +44,7 @@ class DivergedStateTest {
       victim.launch();
 
       Await.until(
-          Duration.ofMinutes(1),
+          TimeLimits.HANG,
           () -> {
             if (underWrites) {
               var _ = leader.client().put("/v1/kv/other", "x");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +19,8 @@ import org.consulkv.faults.disk.FaultyDisk;
 import org.consulkv.faults.kv.KvJson;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
@@ -29,10 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The first finding of `consul doctor` names each fault of the suite, and none remains afterwards.
 /// The switches have no default, so a new fault needs an expectation.
-@Timeout(value = 40, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class DoctorFaultsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String SHORT_FORM =
       "MAJORITY_KILLED|RING|HEAVY_LOSS|HUNG|FULL|FLIPPED_LOG_MIDDLE";
   private static final String NOTHING = "no finding";
@@ -107,7 +107,7 @@ class DoctorFaultsTest {
   @Test
   void namesFaultsOfProcessesNetworksAndClocks() {
     try (Cluster cluster = Cluster.start(folder, 3, settings -> settings)) {
-      for (Fault fault : selected(Fault.values())) {
+      for (Fault fault : TimeSlice.ofThisRun().each(selected(Fault.values()))) {
         Node leader = cluster.leader();
         List<Node> followers = cluster.others(leader);
         Node asked = fault == Fault.MAJORITY_KILLED ? leader : followers.getLast();
@@ -127,7 +127,7 @@ class DoctorFaultsTest {
         selected(DiskFault.values()).stream().filter(fault -> expected(fault).isPresent()).toList();
     if (!faults.isEmpty()) {
       try (var servers = new DiskCluster(folder, faults)) {
-        faults.forEach(fault -> examine(servers, fault));
+        TimeSlice.ofThisRun().sample(faults).forEach(fault -> examine(servers, fault));
       }
     }
   }
@@ -162,7 +162,7 @@ class DoctorFaultsTest {
   private static void awaitFirst(Enum<?> fault, Node asked, String expected) {
     List<String> seen = new ArrayList<>();
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () -> {
           seen.add(firstFinding(asked));
           return Pattern.compile(expected).matcher(seen.getLast()).lookingAt();

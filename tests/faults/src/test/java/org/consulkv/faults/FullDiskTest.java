@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.kv.Outcome;
@@ -14,17 +12,16 @@ import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Filesystem;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.IndexedWrites;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @FaultTier
 class FullDiskTest {
   private static final int DISK_MEBIBYTES = 64;
@@ -99,7 +96,7 @@ class FullDiskTest {
     Files.delete(filler);
 
     Await.until(
-        Duration.ofSeconds(20),
+        TimeLimits.HANG,
         () -> keys.writeOne() instanceof Outcome.Done,
         () -> "writes are taken again" + node.tail());
     keys.write(20);

@@ -3,23 +3,20 @@ package org.consulkv.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Fills the heap of a server with values.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class FullMemoryTest {
   private static final String VALUE = "x".repeat(500_000);
@@ -94,7 +91,7 @@ class FullMemoryTest {
     }
     // A snapshot that is being written keeps deleted values. The next measurement is 30 s later.
     Await.until(
-        Duration.ofSeconds(90),
+        TimeLimits.HANG,
         () -> client.put("/v1/kv/full/again", VALUE).reply().status() == 200,
         () -> "writes are accepted again after deletions" + node.tail());
   }

@@ -9,27 +9,24 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The health check of a service fails: the catalog, sessions that depend on the check, their locks
 /// and blocking queries on these must all follow.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @FaultTier
 class HealthCheckLockTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -96,7 +93,7 @@ class HealthCheckLockTest {
     assertThat(client.put("/v1/agent/service/register", definition).reply().status())
         .isEqualTo(200);
     Await.until(
-        TIMEOUT,
+        TimeLimits.HANG,
         () -> body(client.get("/v1/health/service/web?passing")).contains("web-up"),
         () -> "a service that passes");
   }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Fault;
@@ -14,23 +13,20 @@ import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Measures how long a cluster of three accepts no writes after it lost its leader. The limits of
-/// the long form apply to an otherwise idle machine.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
+/// A cluster of three loses its leader. The test prints how long writes pause, and leaves a limit
+/// for that to the failover benchmark.
 @Isolated
 @FaultTier
 class LeaderLossTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Duration MAX_MEDIAN = Duration.ofSeconds(TestScale.isLong() ? 2 : 6);
 
   private final TestScale scale = TestScale.ofThisRun();
   private final RandomDelays delays = new RandomDelays(scale.seed());
@@ -44,19 +40,19 @@ class LeaderLossTest {
 
   @ParameterizedTest
   @MethodSource("losses")
-  void writesSucceedSoonAfterTheLossAndAfterTheReturnOfTheLeader(Fault fault) {
+  void writesSucceedAfterTheLossAndAfterTheReturnOfTheLeader(Fault fault) {
     List<Duration> afterLoss = new ArrayList<>();
     List<Duration> afterReturn = new ArrayList<>();
     try (Cluster cluster = Cluster.start(folder, 3, UnaryOperator.identity())) {
-      for (int i = 0; i < scale.failovers(); i++) {
-        WriteAvailability.untilAllTakeWrites(cluster.nodes(), LIMIT);
+      for (int _ : TimeSlice.ofThisRun().repetitions(1, scale.failovers())) {
+        WriteAvailability.untilAllTakeWrites(cluster.nodes());
         delays.pause(Duration.ofMillis(500), Duration.ofMillis(1_500));
         List<Node> others = cluster.others(cluster.leader());
         Runnable heal = fault.inject(cluster);
-        afterLoss.add(WriteAvailability.untilAllTakeWrites(others, LIMIT));
+        afterLoss.add(WriteAvailability.untilAllTakeWrites(others));
         delays.pause(Duration.ofMillis(500), Duration.ofMillis(1_500));
         heal.run();
-        afterReturn.add(WriteAvailability.untilAllTakeWrites(cluster.nodes(), LIMIT));
+        afterReturn.add(WriteAvailability.untilAllTakeWrites(cluster.nodes()));
       }
       Replicas.assertAgree(cluster.nodes());
     }
@@ -64,8 +60,6 @@ class LeaderLossTest {
         "%s: the other servers accept writes after %s (median of %s), all after %s once it is"
             + " healed (%s)%n",
         fault, median(afterLoss), afterLoss, median(afterReturn), afterReturn);
-    assertThat(median(afterLoss)).isLessThan(MAX_MEDIAN);
-    assertThat(median(afterReturn)).isLessThan(MAX_MEDIAN);
   }
 
   /// The election timeout is at its maximum, so that even a busy machine notices the crash first.
@@ -74,11 +68,11 @@ class LeaderLossTest {
     try (Cluster cluster =
         Cluster.start(folder, 3, it -> it.with("performance", "{ raft_multiplier = 10 }"))) {
       Node agent = cluster.startClientAgent(UnaryOperator.identity());
-      WriteAvailability.untilAllTakeWrites(cluster.withClientAgents(cluster.nodes()), LIMIT);
+      WriteAvailability.untilAllTakeWrites(cluster.withClientAgents(cluster.nodes()));
       Node leader = cluster.leader();
 
       leader.kill();
-      WriteAvailability.untilAllTakeWrites(List.of(agent), LIMIT);
+      WriteAvailability.untilAllTakeWrites(List.of(agent));
 
       assertThat(cluster.others(leader))
           .filteredOn(node -> node.log().contains("the leader's process has ended"))

@@ -6,28 +6,24 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `consul lock` and `consul watch` as separate processes against a real server.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @FaultTier
 class LockCommandTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   static Path serverFolder;
@@ -93,7 +89,7 @@ class LockCommandTest {
     String script =
         "trap 'echo ended >>" + file + "; exit 0' TERM; echo up >>" + file + "; sleep 600 & wait";
     Process program = node.command("lock", "signal", script).start();
-    Await.until(TIMEOUT, this::isUp, () -> "the program is up");
+    Await.until(TimeLimits.HANG, this::isUp, () -> "the program is up");
     program.destroy();
     assertThat(program.waitFor()).isZero();
     assertThat(lines()).containsExactly("up", "ended");
@@ -121,10 +117,10 @@ class LockCommandTest {
     command.command().addAll(0, List.of("sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
     Process program = command.redirectOutput(folder.resolve("output").toFile()).start();
     try {
-      Await.until(TIMEOUT, this::isUp, () -> "the program is up");
+      Await.until(TimeLimits.HANG, this::isUp, () -> "the program is up");
       assertThat(new ProcessBuilder("sh", "-c", "kill -INT " + program.pid()).start().waitFor())
           .isZero();
-      assertThat(program.waitFor(TIMEOUT)).as("ended after SIGINT").isTrue();
+      assertThat(program.waitFor(TimeLimits.HANG)).as("ended after SIGINT").isTrue();
       return program.exitValue();
     } finally {
       if (program.isAlive()) {

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.FencedLock;
 import org.consulkv.faults.cluster.Cluster;
@@ -18,21 +17,19 @@ import org.consulkv.faults.node.Host;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The holder of a lock stops before its successor starts, with `consul lock` and with the Java
 /// client. The programs also lock a file, which is free only when all their processes have ended.
-@Timeout(value = 4, unit = TimeUnit.MINUTES)
 @FaultTier
 class LockHolderFaultsTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -105,7 +102,7 @@ class LockHolderFaultsTest {
       String watch = lock + agent.client().get(lock + 1).reply().index();
       CompletableFuture<Integer> watcher =
           CompletableFuture.supplyAsync(
-              () -> agent.client().get(watch, TIMEOUT).reply().status(),
+              () -> agent.client().get(watch, TimeLimits.HANG).reply().status(),
               Thread::startVirtualThread);
 
       cluster.network().cut(cluster.machine(agent), cluster.machine(server));
@@ -135,7 +132,8 @@ class LockHolderFaultsTest {
         "trap '' TERM; exec 9>%1$s; flock 9; (sleep 300 &); touch %1$s.up; sleep 300"
             .formatted(file(name));
     Process command = run(node, name, "lock", holders, prefix, script);
-    Await.until(TIMEOUT, () -> Files.exists(Path.of(file(name) + ".up")), () -> name + " runs");
+    Await.until(
+        TimeLimits.HANG, () -> Files.exists(Path.of(file(name) + ".up")), () -> name + " runs");
     return command;
   }
 
@@ -156,7 +154,7 @@ class LockHolderFaultsTest {
   }
 
   private static int exitStatus(Process process) throws InterruptedException {
-    assertThat(process.waitFor(TIMEOUT)).as("%s has ended", process.info()).isTrue();
+    assertThat(process.waitFor(TimeLimits.HANG)).as("%s has ended", process.info()).isTrue();
     return process.exitValue();
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Change;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Fault;
@@ -16,11 +15,11 @@ import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.faults.workload.WatchedKeys;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,13 +27,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Servers join and leave a cluster during a fault, with clients and watchers at the servers that
 /// stay and at client agents.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
 class MembershipChangeFaultsTest {
   private static final int CLIENTS = 9;
   private static final int WATCHERS = 12;
-  private static final Duration RECOVERY = Duration.ofSeconds(30);
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
   private final TestScale scale = TestScale.ofThisRun();
 
@@ -42,7 +38,7 @@ class MembershipChangeFaultsTest {
   Path folder;
 
   static List<TestScale.MembershipFault> membershipFaults() {
-    return Shard.ofThisRun().of(TestScale.ofThisRun().membershipFaults());
+    return TestScale.ofThisRun().membershipFaults();
   }
 
   @ParameterizedTest(name = "{0}")
@@ -84,10 +80,10 @@ class MembershipChangeFaultsTest {
   private static void assertChanged(
       TestScale.MembershipFault membershipFault, Cluster cluster, Load load) {
     long start = System.nanoTime();
-    Duration recovery = WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
-    Voters.awaitAllSee(cluster.nodes(), CHANGE_TIMEOUT);
+    Duration recovery = WriteAvailability.untilAllTakeWrites(cluster.nodes());
+    Voters.awaitAllSee(cluster.nodes());
     Duration changed = Duration.ofNanos(System.nanoTime() - start);
-    WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
+    WriteAvailability.untilAllTakeWrites(cluster.nodes());
     System.out.printf(
         "%s: all accept writes %d ms after the fault was healed, members as expected after %d ms; "
             + "%d operations so far%n",
@@ -148,7 +144,7 @@ class MembershipChangeFaultsTest {
     private void remove(Node node) {
       String name = node.settings().name();
       Await.until(
-          CHANGE_TIMEOUT,
+          TimeLimits.HANG,
           () -> {
             Node leader = cluster.leader();
             return Voters.id(leader, name)

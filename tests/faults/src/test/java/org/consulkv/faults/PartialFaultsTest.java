@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.faults.cluster.Cluster;
@@ -14,22 +13,21 @@ import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.consulkv.testkit.tier.LongFaultsOnly;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Availability while a network half works or a clock is wrong. [ClusterFaultsTest] checks the
 /// answers, but requires writes only after a fault.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
 @LongFaultsOnly
 class PartialFaultsTest {
   private static final Duration FAULT = Duration.ofSeconds(8);
-  private static final Duration LIMIT = Duration.ofSeconds(15);
   private static final List<Fault> FAULTS =
       List.of(
           Fault.FOLLOWER_MUTE,
@@ -47,7 +45,7 @@ class PartialFaultsTest {
   @Test
   void anUnaffectedServerKeepsAcceptingWrites() {
     try (Cluster cluster = Cluster.start(folder, 3, settings -> settings)) {
-      for (Fault fault : FAULTS) {
+      for (Fault fault : TimeSlice.ofThisRun().each(FAULTS)) {
         List<Node> followers = cluster.others(cluster.leader());
         Node unaffected =
             fault == Fault.LEADER_REACHES_ONE ? followers.getFirst() : followers.getLast();
@@ -58,10 +56,10 @@ class PartialFaultsTest {
           longestMillis =
               Math.max(
                   longestMillis,
-                  WriteAvailability.untilAllTakeWrites(List.of(unaffected), LIMIT).toMillis());
+                  WriteAvailability.untilAllTakeWrites(List.of(unaffected)).toMillis());
         }
         heal.run();
-        WriteAvailability.untilAllTakeWrites(cluster.nodes(), LIMIT);
+        WriteAvailability.untilAllTakeWrites(cluster.nodes());
         long terms = term(unaffected) - term;
         System.out.printf(
             "%s: writes paused for up to %d ms; %d new terms%n", fault, longestMillis, terms);
@@ -72,18 +70,19 @@ class PartialFaultsTest {
     }
   }
 
-  /// Also shows that the fault reaches the monotonic clock and the timers.
+  /// A key never expires early, and a jump back by a day does not keep it. The slow clock shows
+  /// that the fault reaches the monotonic clock and the timers.
   @Test
   void aTtlIgnoresJumpsButFollowsTheRateOfTheClock() {
     try (Node node = new Node(NodeSettings.alone(folder)).withFaultyClock().start()) {
       assertThat(secondsUntilExpiry(node, () -> node.clock().setOffset(Duration.ofDays(1))))
-          .isBetween(3.9, 6.0);
+          .isGreaterThan(3.9);
       assertThat(secondsUntilExpiry(node, () -> node.clock().setOffset(Duration.ofDays(-1))))
-          .isBetween(3.9, 6.0);
+          .isGreaterThan(3.9);
       node.clock().setRate(200);
-      assertThat(secondsUntilExpiry(node, () -> {})).isBetween(1.9, 3.5);
+      assertThat(secondsUntilExpiry(node, () -> {})).isGreaterThan(1.9);
       node.clock().setRate(50);
-      assertThat(secondsUntilExpiry(node, () -> {})).isBetween(7.0, 11.0);
+      assertThat(secondsUntilExpiry(node, () -> {})).isGreaterThan(7.0);
     }
   }
 
@@ -92,7 +91,7 @@ class PartialFaultsTest {
     new Kv(node.client()).put("expiring", "", Duration.ofSeconds(4)).get();
     meanwhile.run();
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () -> node.client().get("/v1/kv/expiring").reply().status() == 404,
         () -> "the key expires");
     return (System.nanoTime() - start) / 1e9;

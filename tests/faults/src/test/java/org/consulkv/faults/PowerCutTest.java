@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Answer;
@@ -12,17 +11,16 @@ import org.consulkv.faults.node.Filesystem;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Simulates power failures. The data directory is on a disk image, and the server continues on a
 /// copy of it, which lacks all data that was written but not synced.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class PowerCutTest {
   private static final int DISK_MEBIBYTES = 192;
@@ -30,7 +28,6 @@ class PowerCutTest {
   private static final int CUTS = TestScale.isLong() ? 5 : 2;
   private static final String SNAPSHOT = ".*/sm/snapshot\\.[0-9_]+";
   private static final String LARGE = "x".repeat(500_000);
-  private static final Duration RECOVERY = Duration.ofSeconds(60);
 
   private final TestScale scale = TestScale.ofThisRun();
 
@@ -53,7 +50,7 @@ class PowerCutTest {
       for (int cut = 1; cut <= CUTS; cut++) {
         long before = load.done();
         Await.until(
-            Duration.ofSeconds(30),
+            TimeLimits.HANG,
             () -> load.done() > before + CLIENTS,
             () -> "clients are answered" + node.tail());
         delays.pause(Duration.ofMillis(300), Duration.ofMillis(2_500));
@@ -95,17 +92,17 @@ class PowerCutTest {
       Node present = cluster.nodes().getLast();
       away.kill();
       List<Path> before = away.files(SNAPSHOT);
-      WriteAvailability.untilAllTakeWrites(cluster.others(away), RECOVERY);
+      WriteAvailability.untilAllTakeWrites(cluster.others(away));
       fillSegments(present, cluster);
 
       away.launch();
       Await.until(
-          RECOVERY,
+          TimeLimits.HANG,
           () -> !before.containsAll(away.files(SNAPSHOT)),
           () -> "a snapshot arrives" + cluster.tails());
       put(present, "after", "the snapshot");
       Await.until(
-          RECOVERY,
+          TimeLimits.HANG,
           () -> reads(away, "after", "the snapshot"),
           () -> "entries arrive after the snapshot" + cluster.tails());
 
@@ -116,7 +113,9 @@ class PowerCutTest {
       filesystem = Filesystem.ofImage(image(1), disk);
       away.launch();
       Await.until(
-          RECOVERY, () -> reads(away, "large/3", LARGE), () -> "it has the snapshot" + away.tail());
+          TimeLimits.HANG,
+          () -> reads(away, "large/3", LARGE),
+          () -> "it has the snapshot" + away.tail());
     } finally {
       filesystem.close();
     }
@@ -128,7 +127,7 @@ class PowerCutTest {
       put(node, "large/" + i % 4, LARGE);
     }
     Await.until(
-        RECOVERY,
+        TimeLimits.HANG,
         () ->
             cluster.others(cluster.nodes().getFirst()).stream()
                 .allMatch(server -> server.files(".*/log_0-.*").isEmpty()),
@@ -138,7 +137,7 @@ class PowerCutTest {
   /// Retries until the write succeeds, because the leader may change.
   private static void put(Node node, String key, String value) {
     Await.until(
-        RECOVERY,
+        TimeLimits.HANG,
         () ->
             node.client().put("/v1/kv/" + key, value) instanceof Answer.Reply reply
                 && reply.body().equals("true"),

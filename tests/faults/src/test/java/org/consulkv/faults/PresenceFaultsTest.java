@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consulkv.client.ConsulClient;
 import org.consulkv.client.Registration;
@@ -21,22 +20,20 @@ import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Presence makes an instance critical when its process dies, and at no other time: for `consul
 /// services run`, `consul kv heartbeat` and the Java client. All TTLs are an hour, so no heartbeat
 /// can hide a wrong status, and no expiry can cause a right one.
-@Timeout(value = 4, unit = TimeUnit.MINUTES)
 @FaultTier
 class PresenceFaultsTest {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String KEY = "/v1/kv-health/worker";
   private static final String WRAPPED = "/v1/health/checks/wrapped?details";
   private static final String JAVA = "/v1/health/checks/java?details";
@@ -104,7 +101,7 @@ class PresenceFaultsTest {
   private void awaitPresence(Node agent) {
     int starts = agent.log().split("Consul agent running", -1).length - 1;
     Await.until(
-        TIMEOUT,
+        TimeLimits.HANG,
         () -> output().split("reach the agent again", -1).length - 1 >= 2 * (starts - 1),
         this::output);
   }
@@ -135,7 +132,8 @@ class PresenceFaultsTest {
       assertThat(body(node, "/v1/kv/lock")).as("after the log was applied again").contains(session);
 
       node.client().put("/v1/agent/check/fail/service:wrapped", "").reply();
-      Await.until(TIMEOUT, () -> !body(node, "/v1/kv/lock").contains(session), () -> "a release");
+      Await.until(
+          TimeLimits.HANG, () -> !body(node, "/v1/kv/lock").contains(session), () -> "a release");
     }
   }
 
@@ -162,7 +160,7 @@ class PresenceFaultsTest {
       int port = FreePort.next();
       Process wrapped =
           run(node, "-name=wrapped", "-port=" + port, "-drain=100ms", "--", "sh", "-c", script);
-      Await.until(TIMEOUT, () -> Files.exists(started), this::output);
+      Await.until(TimeLimits.HANG, () -> Files.exists(started), this::output);
       awaitStatus(node, List.of(WRAPPED), "critical");
       try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
         awaitStatus(node, List.of(WRAPPED), "passing");
@@ -183,7 +181,7 @@ class PresenceFaultsTest {
   void servicesRunStartsBeforeItsAgentAndWorksWithHashiCorpConsul() throws Exception {
     try (Node node = new Node(NodeSettings.alone(folder).runningConsul())) {
       Process wrapped = run(node, "-name=wrapped", "-check-ttl=3s", "-drain=0s", "sleep", "600");
-      Await.until(TIMEOUT, () -> output().contains("will retry"), this::output);
+      Await.until(TimeLimits.HANG, () -> output().contains("will retry"), this::output);
       node.start();
       awaitStatus(node, List.of(WRAPPED), "passing");
 
@@ -221,7 +219,7 @@ class PresenceFaultsTest {
   private void awaitStatus(Node node, List<String> paths, String status) {
     for (String path : paths) {
       Await.until(
-          TIMEOUT,
+          TimeLimits.HANG,
           () ->
               body(node, path).replaceFirst("(?s).*?\"Status\":\"(\\w+)\".*", "$1").equals(status),
           () -> path + " is " + status + ": " + body(node, path) + output());

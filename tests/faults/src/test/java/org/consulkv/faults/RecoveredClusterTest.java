@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
 import org.consulkv.faults.cluster.WriteAvailability;
@@ -15,9 +13,9 @@ import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Two of three servers are lost and the third one is recovered as described in
 /// `docs/guides/operations.md`. Then the lost servers start again with their old data.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
 class RecoveredClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -55,7 +51,7 @@ class RecoveredClusterTest {
       if (how == Survivor.IS_PAUSED) {
         survivor.pause();
         lost.forEach(Node::launch);
-        WriteAvailability.untilAllTakeWrites(lost, LIMIT);
+        WriteAvailability.untilAllTakeWrites(lost);
         put(lost.getFirst(), "outdated");
         survivor.resume();
         lost.forEach(RecoveredClusterTest::assertStops);
@@ -76,7 +72,7 @@ class RecoveredClusterTest {
         Files.delete(data.resolve("server_metadata.json"));
         node.start();
       }
-      WriteAvailability.untilAllTakeWrites(cluster.nodes(), LIMIT);
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
       Replicas.assertAgree(cluster.nodes());
     }
   }
@@ -94,7 +90,7 @@ class RecoveredClusterTest {
 
   private static void put(Node node, String value) {
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () ->
             node.client().put("/v1/kv/key", value) instanceof Answer.Reply reply
                 && reply.status() == 200,

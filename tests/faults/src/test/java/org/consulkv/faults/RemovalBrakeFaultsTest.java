@@ -5,25 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.ClientAgent;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A whole service and a whole folder fail, and then the leader that holds back their removal.
-@Timeout(value = 8, unit = TimeUnit.MINUTES)
 @FaultTier
 class RemovalBrakeFaultsTest {
-  /// A new leader's grace period, and two rounds of an agent.
-  private static final Duration LIMIT = Duration.ofMinutes(3);
+  /// Adds a new leader's grace period, and two rounds of an agent.
+  private static final Duration LIMIT = Duration.ofMinutes(3).plus(TimeLimits.HANG);
 
   private static final String BRAKE = "/v1/health/removal-brake";
 

@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class RepeatedKillTest {
   private static final int CLIENTS = 16;
@@ -35,10 +37,10 @@ class RepeatedKillTest {
             .with("raft_trailing_logs", "100");
     try (Node node = new Node(settings).start();
         Load load = Load.start(node, CLIENTS, scale.seed())) {
-      for (int kill = 1; kill <= scale.kills(); kill++) {
+      for (int _ : TimeSlice.ofThisRun().repetitions(1, scale.kills())) {
         long before = load.done();
         Await.until(
-            Duration.ofSeconds(30),
+            TimeLimits.HANG,
             () -> load.done() > before + CLIENTS,
             () -> "clients are answered" + node.tail());
         delays.pause(Duration.ZERO, Duration.ofMillis(800));

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// Repeats a step in the background until it is closed or the step fails.
 ///
 /// Threading: confined to its creator; the steps run on virtual threads.
-final class Repeater implements AutoCloseable {
+public final class Repeater implements AutoCloseable {
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   /// Starts one more thread.
-  void repeat(Duration pause, Runnable step) {
+  public void repeat(Duration pause, Runnable step) {
     executor.execute(() -> {
       try {
         do {

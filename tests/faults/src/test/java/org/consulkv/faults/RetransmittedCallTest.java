@@ -4,22 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.network.Link;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.consulkv.testkit.tier.LongFaultsOnly;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The kernel retransmits the data of a closed connection with growing pauses: after about 13 s,
 /// and then after 27 s. A partition that ends in between delivers an old call after newer ones.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 @LongFaultsOnly
 class RetransmittedCallTest {
@@ -33,7 +31,7 @@ class RetransmittedCallTest {
       Client agent = follower.client();
       put(agent, "register", "{\"Name\": \"web\", \"Port\": 1}");
       Await.until(
-          Duration.ofSeconds(60),
+          TimeLimits.HANG,
           () -> leader.client().get(INSTANCES).reply().body().contains("web"),
           () -> "the service is registered");
 
@@ -44,7 +42,7 @@ class RetransmittedCallTest {
       new RandomDelays(1).pause(Duration.ofSeconds(12), Duration.ofSeconds(13));
       cluster.network().heal();
       Await.until(
-          Duration.ofSeconds(60),
+          TimeLimits.HANG,
           () -> !leader.client().get(INSTANCES).reply().body().contains("web"),
           () -> "the service is deregistered");
 

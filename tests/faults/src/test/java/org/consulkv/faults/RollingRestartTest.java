@@ -3,7 +3,6 @@ package org.consulkv.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +14,8 @@ import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.faults.workload.StrictClients;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
@@ -26,10 +27,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// All servers are stopped gracefully and started again, one after the other, while clients use a
 /// client agent or a server that is not being restarted.
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class RollingRestartTest {
-  private static final Duration HEALTHY = Duration.ofSeconds(60);
 
   /// An agent of Consul fails some calls that it sends to a stopped server, or over its old
   /// connection to a restarted one. It does so with Consul's servers, too.
@@ -78,9 +78,9 @@ class RollingRestartTest {
       try (StrictClients clients =
           StrictClients.start(agent.client(), servers.getLast().client())) {
         clients.awaitProgress(200);
-        for (int round = 1; round <= scale.restarts(); round++) {
+        for (int round : TimeSlice.ofThisRun().repetitions(1, scale.restarts())) {
           for (Stop way : Stop.values()) {
-            restartAll(way, round, cluster, clients);
+            restartAll(way, round + 1, cluster, clients);
           }
         }
       }
@@ -131,11 +131,11 @@ class RollingRestartTest {
   /// before the next restart.
   private static void awaitHealthy(Cluster cluster, Node asked) {
     Await.until(
-        HEALTHY,
+        TimeLimits.HANG,
         () ->
             asked.client().get("/v1/operator/autopilot/health") instanceof Answer.Reply reply
                 && reply.status() == 200,
         () -> "all servers are healthy" + cluster.tails());
-    Voters.awaitAllSee(cluster.nodes(), HEALTHY);
+    Voters.awaitAllSee(cluster.nodes());
   }
 }

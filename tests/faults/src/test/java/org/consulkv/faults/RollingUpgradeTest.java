@@ -3,9 +3,7 @@ package org.consulkv.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
@@ -13,21 +11,19 @@ import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Agents are upgraded to the current build from one with a lower version of the state, one after
 /// the other, while clients write and read.
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @FaultTier
 class RollingUpgradeTest {
   private static final int CLIENTS = 9;
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NEW_FEATURE =
       """
       [{"KV": {"Verb": "set", "Key": "probed",
@@ -86,7 +82,7 @@ class RollingUpgradeTest {
       replace(returning, next, servers, load);
 
       Await.until(
-          LIMIT,
+          TimeLimits.HANG,
           () -> useNewFeature(returning) == 200,
           () -> "the key is written once all servers are upgraded" + cluster.tails());
       load.stop();
@@ -106,9 +102,9 @@ class RollingUpgradeTest {
     agent.terminate();
     agent.change(agent.settings().running(by));
     agent.start();
-    WriteAvailability.untilAllTakeWrites(all, LIMIT);
+    WriteAvailability.untilAllTakeWrites(all);
     long before = load.done();
-    Await.until(LIMIT, () -> load.done() > before + 200, () -> "answers" + agent.tail());
+    Await.until(TimeLimits.HANG, () -> load.done() > before + 200, () -> "answers" + agent.tail());
   }
 
   /// The status of the answer; 0 if there is none.

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Distribution;
@@ -17,19 +15,17 @@ import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
 import org.consulkv.faults.node.Shell;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Follows the instructions that `consul agent -server -secure` prints.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class SecureClusterTest {
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -40,7 +36,7 @@ class SecureClusterTest {
         Node second = node("second", true);
         Node client = node("client", false)) {
       first.launchWith("-secure");
-      Await.until(TIMEOUT, () -> first.log().contains("Started HTTPS server"), first::tail);
+      Await.until(TimeLimits.HANG, () -> first.log().contains("Started HTTPS server"), first::tail);
       assertThat(first.log())
           .contains(
               file("cli.env").toString(),
@@ -65,7 +61,7 @@ class SecureClusterTest {
         first.kill();
         first.launchWith("-secure");
         Await.until(
-            TIMEOUT,
+            TimeLimits.HANG,
             () ->
                 operator.put("/v1/kv/b", "") instanceof Answer.Reply reply && reply.status() == 200,
             first::tail);
@@ -115,7 +111,7 @@ class SecureClusterTest {
 
   private static void await(Client operator, String path, String expected, Node node) {
     Await.until(
-        TIMEOUT,
+        TimeLimits.HANG,
         () -> operator.get(path) instanceof Answer.Reply reply && reply.body().contains(expected),
         () -> path + " contains " + expected + node.tail());
   }

@@ -36,6 +36,8 @@ import org.consulkv.faults.node.Credentials;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.Ports;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.consulkv.testkit.tier.FaultTier;
@@ -47,14 +49,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// All servers hang and then die, while a client agent serves DNS to programs and to HAProxy.
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class ServerOutageTest {
   private static final int DNS_PORT = 8600;
-  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   /// The outage has four phases of this length.
-  private final Duration phase = Duration.ofSeconds(TestScale.isLong() ? 75 : 4);
+  private final Duration phase =
+      TimeSlice.ofThisRun().cap(Duration.ofSeconds(TestScale.isLong() ? 300 : 16)).dividedBy(4);
 
   private final List<HttpServer> backends = new ArrayList<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -207,7 +209,8 @@ class ServerOutageTest {
       long starts = starts(agent);
       agent.kill();
       agent.launch();
-      Await.until(LIMIT, () -> starts(agent) > starts, () -> "the agent runs" + agent.tail());
+      Await.until(
+          TimeLimits.HANG, () -> starts(agent) > starts, () -> "the agent runs" + agent.tail());
     } finally {
       agentRuns.unlock();
     }
@@ -223,7 +226,7 @@ class ServerOutageTest {
     Map<String, Integer> passing = Map.of("web", 1, "own", 1, "new", 1, "old", 0);
     passing.forEach((service, count) ->
         Await.until(
-            LIMIT,
+            TimeLimits.HANG,
             () -> instances(cluster.leader(), service + "?passing") == count,
             () -> service + " has " + count + " passing instances" + agent.tail()));
     assertThat(instances(cluster.leader(), "web")).isEqualTo(2);
@@ -344,7 +347,7 @@ class ServerOutageTest {
   private static void put(Node agent, String path, String body) {
     var last = new AtomicReference<Answer>();
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () -> {
           last.set(agent.client().put(path, body));
           return last.get() instanceof Answer.Reply reply && reply.status() == 200;

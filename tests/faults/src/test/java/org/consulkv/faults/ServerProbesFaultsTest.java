@@ -7,31 +7,27 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.WriteAvailability;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The server that probes for "the servers" is cut off, and then its successor is killed.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class ServerProbesFaultsTest {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PASSING = "/v1/kv/pool/?recurse&passing";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -53,9 +49,9 @@ class ServerProbesFaultsTest {
       String address = cluster.network().testHostAddress() + ":" + backend.getAddress().getPort();
       bind(first, "pool/a", "ready", address);
       bind(first, "redirected", "redirect", address);
-      Await.until(LIMIT, () -> body(first, PASSING).contains("pool/a"), cluster::tails);
+      Await.until(TimeLimits.HANG, () -> body(first, PASSING).contains("pool/a"), cluster::tails);
       Await.until(
-          LIMIT,
+          TimeLimits.HANG,
           () -> body(first, "/v1/kv-health/redirected").contains("do not probe loopback"),
           cluster::tails);
       List<CompletableFuture<Set<Integer>>> watchers =
@@ -71,14 +67,14 @@ class ServerProbesFaultsTest {
       awaitProbesOf(cluster.others(first));
       refused.clear();
       cluster.network().heal();
-      WriteAvailability.untilAllTakeWrites(cluster.nodes(), LIMIT);
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
 
       Node second = cluster.leader();
       second.kill();
       awaitProbesOf(cluster.others(second));
       Node survivor = cluster.others(second).getFirst();
       Await.until(
-          LIMIT,
+          TimeLimits.HANG,
           () -> !body(survivor, "/v1/health/node/" + second.settings().name()).contains("passing"),
           cluster::tails);
 
@@ -87,7 +83,9 @@ class ServerProbesFaultsTest {
       assertThat(body(survivor, "/v1/kv-health/pool/a")).doesNotContain("503 ");
       cluster.nodes().forEach(node -> refused.add(address(node)));
       Await.until(
-          LIMIT, () -> body(survivor, "/v1/kv-health/pool/a").contains("503 "), cluster::tails);
+          TimeLimits.HANG,
+          () -> body(survivor, "/v1/kv-health/pool/a").contains("503 "),
+          cluster::tails);
     } finally {
       watching.set(false);
       backend.stop(0);
@@ -97,7 +95,7 @@ class ServerProbesFaultsTest {
   private static void bind(Node node, String key, String path, String address) {
     String check = "?probe-from=servers&interval=1s&timeout=30s&http=http://%7Bvalue%7D/" + path;
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () ->
             node.client().put("/v1/kv/" + key + check, address) instanceof Answer.Reply reply
                 && reply.status() == 200,
@@ -120,7 +118,7 @@ class ServerProbesFaultsTest {
   private void awaitProbesOf(List<Node> servers) {
     probes.clear();
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () -> servers.stream().anyMatch(node -> probes.getOrDefault(address(node), 0) >= 3),
         () -> "another server probes: " + probes);
   }
@@ -143,6 +141,6 @@ class ServerProbesFaultsTest {
   }
 
   private static String body(Node node, String path) {
-    return node.client().get(path, LIMIT).reply().body();
+    return node.client().get(path, TimeLimits.HANG).reply().body();
   }
 }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.cluster.Replicas;
@@ -19,23 +18,22 @@ import org.consulkv.faults.node.Filesystem;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.RandomDelays;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.faults.workload.Load;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.consulkv.testkit.tier.LongFaultsOnly;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers restart with other addresses, join, leave, lose the end of their log or run out of disk
 /// space, while clients use the cluster.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class ServerReplacementTest {
   private static final int CLIENTS = 9;
   private static final int DISK_MEBIBYTES = 64;
-  private static final Duration RECOVERY = Duration.ofSeconds(TestScale.isLong() ? 30 : 60);
 
   private final TestScale scale = TestScale.ofThisRun();
   private final RandomDelays delays = new RandomDelays(scale.seed());
@@ -56,7 +54,8 @@ class ServerReplacementTest {
 
   private static void awaitProgress(Load load, Cluster cluster) {
     long before = load.done();
-    Await.until(RECOVERY, () -> load.done() > before + 200, () -> "answers" + cluster.tails());
+    Await.until(
+        TimeLimits.HANG, () -> load.done() > before + 200, () -> "answers" + cluster.tails());
   }
 
   private static void stopAndCheck(Load load, Cluster cluster) {
@@ -76,7 +75,7 @@ class ServerReplacementTest {
       cluster.changeAddresses();
       cluster.nodes().forEach(Node::launch);
       cluster.nodes().forEach(Node::awaitServing);
-      WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
       stopAndCheck(load, cluster);
     }
   }
@@ -89,13 +88,13 @@ class ServerReplacementTest {
       awaitProgress(load, cluster);
       Node fourth = cluster.launchAdditionalServer();
       fourth.awaitServing();
-      Voters.awaitAllSee(cluster.nodes(), RECOVERY);
+      Voters.awaitAllSee(cluster.nodes());
       Node leader = cluster.leader();
       assertThat(leader.client().put("/v1/agent/leave", "").reply().status()).isEqualTo(200);
       leader.awaitExit();
       List<Node> left = cluster.others(leader);
-      WriteAvailability.untilAllTakeWrites(left, RECOVERY);
-      Voters.awaitAllSee(left, RECOVERY);
+      WriteAvailability.untilAllTakeWrites(left);
+      Voters.awaitAllSee(left);
       // The clients of this server need it to finish; it returns as a new member.
       leader.start();
       stopAndCheck(load, cluster);
@@ -109,13 +108,13 @@ class ServerReplacementTest {
       Node leader = cluster.leader();
       Node follower = cluster.others(leader).getFirst();
       try (Load load = Load.startOn(List.of(leader), CLIENTS, scale.seed())) {
-        for (int i = 0; i < scale.restarts(); i++) {
+        for (int _ : TimeSlice.ofThisRun().repetitions(1, scale.restarts())) {
           awaitProgress(load, cluster);
           assertThat(follower.client().put("/v1/agent/leave", "").reply().status()).isEqualTo(200);
           follower.awaitExit();
           awaitProgress(load, cluster);
           follower.start();
-          Voters.awaitAllSee(cluster.nodes(), RECOVERY);
+          Voters.awaitAllSee(cluster.nodes());
         }
         stopAndCheck(load, cluster);
       }
@@ -132,7 +131,7 @@ class ServerReplacementTest {
       Path log = follower.files(".*log_inprogress_.*").getLast();
       FileCorruption.truncate(log, FileCorruption.usedBytes(log) - 300);
       follower.start();
-      WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
       stopAndCheck(load, cluster);
     }
   }
@@ -147,9 +146,9 @@ class ServerReplacementTest {
       Node follower = cluster.others(cluster.leader()).getFirst();
       Path filler = disks.fill(follower);
       awaitProgress(load, cluster);
-      WriteAvailability.untilAllTakeWrites(cluster.others(follower), RECOVERY);
+      WriteAvailability.untilAllTakeWrites(cluster.others(follower));
       assertThat(filler.toFile().delete()).isTrue();
-      WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
       stopAndCheck(load, cluster);
     }
   }
@@ -164,7 +163,7 @@ class ServerReplacementTest {
       Path filler = disks.fill(cluster.leader());
       delays.pause(Duration.ofSeconds(4), Duration.ofSeconds(6));
       assertThat(filler.toFile().delete()).isTrue();
-      WriteAvailability.untilAllTakeWrites(cluster.nodes(), RECOVERY);
+      WriteAvailability.untilAllTakeWrites(cluster.nodes());
       stopAndCheck(load, cluster);
     }
   }

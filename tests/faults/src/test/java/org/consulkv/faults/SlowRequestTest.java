@@ -14,15 +14,14 @@ import org.consulkv.faults.cluster.Cluster;
 import org.consulkv.faults.disk.FaultyDisk;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The warning about a slow request names the phase in which a fault has delayed it.
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class SlowRequestTest {
   private static final Duration DELAY = Duration.ofMillis(800);
@@ -70,7 +69,7 @@ class SlowRequestTest {
   private static void awaitSlowAntiEntropy(Cluster cluster) {
     var services = new AtomicInteger();
     Await.until(
-        Duration.ofMinutes(2),
+        TimeLimits.HANG,
         () -> {
           Node leader = cluster.leader(); // the slow disk may have made the first one step down
           String service = "{\"Name\": \"web" + services.incrementAndGet() + "\"}";
@@ -106,7 +105,7 @@ class SlowRequestTest {
                 .filter(line -> line.contains("[WARN]") && line.contains("slow request:"))
                 .filter(line -> line.contains(text))
                 .toList();
-    Await.until(Duration.ofSeconds(30), () -> found.get().size() >= atLeast, agent::tail);
+    Await.until(TimeLimits.HANG, () -> found.get().size() >= atLeast, agent::tail);
     return found.get();
   }
 }

@@ -7,19 +7,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server whose files take long to load. A named pipe in place of one of them holds the start.
-@Timeout(180)
 @FaultTier
 class SlowStartTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -37,7 +35,7 @@ class SlowStartTest {
 
       node.launch();
       Await.until(
-          Duration.ofSeconds(30),
+          TimeLimits.HANG,
           () -> text(node.client().get("/v1/agent/ready")).startsWith("503"),
           () -> "the listeners are open" + node.tail());
 

@@ -7,32 +7,25 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.consulkv.faults.node.Credentials;
+import org.consulkv.faults.node.TimeLimits;
 
 /// A client that writes and reads a key while others attack the server. Each request has a new
 /// connection, so that all event loops of the server get some.
 ///
 /// Threading: sends requests on its own thread, which owns its state; the methods are thread-safe.
 final class Bystander implements AutoCloseable {
-  /// The short form shares its machine with a build.
-  private static final Duration SLOWEST_ANSWER =
-      Duration.ofMillis(
-          Integer.getInteger("faults.answer_millis", LoadedServer.LONG ? 1000 : 3000));
 
   private static final Request WRITE = new Request("PUT", "/v1/kv/bystander", "value");
   private static final Request READ = new Request("GET", "/v1/kv/bystander?raw", "");
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final int port;
-  private final Duration slowest;
+  private Duration slowest = Duration.ZERO;
   private Optional<String> complaint = Optional.empty();
 
   Bystander(int port) {
-    this(port, SLOWEST_ANSWER);
-  }
-
-  Bystander(int port, Duration slowest) {
     this.port = port;
-    this.slowest = slowest;
+
     var _ = thread.scheduleWithFixedDelay(this::ask, 0, 50, TimeUnit.MILLISECONDS);
   }
 
@@ -45,13 +38,20 @@ final class Bystander implements AutoCloseable {
     long startNanos = System.nanoTime();
     Request.Response response = request.send(port, Credentials.TOKEN);
     Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+    slowest = time.compareTo(slowest) > 0 ? time : slowest;
     if (complaint.isEmpty()
-        && (!response.text().startsWith(expected) || time.compareTo(slowest) > 0)) {
+        && (!response.text().startsWith(expected) || time.compareTo(TimeLimits.BYSTANDER) > 0)) {
       complaint =
           Optional.of(
               "another client's %s got %s after %d ms"
                   .formatted(request.method(), response, time.toMillis()));
     }
+  }
+
+  /// Writes and reads once more. If the attack ends only afterwards, it cannot have blocked this
+  /// client for as long as it lasted.
+  void awaitRound() {
+    CompletableFuture.runAsync(this::ask, thread).join();
   }
 
   /// Waits for the requests in progress, and returns the first wrong or slow response since the
@@ -70,5 +70,6 @@ final class Bystander implements AutoCloseable {
   @Override
   public void close() {
     thread.close();
+    System.out.println("slowest response to another client: " + slowest.toMillis() + " ms");
   }
 }

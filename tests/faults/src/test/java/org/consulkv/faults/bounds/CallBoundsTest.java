@@ -27,9 +27,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consulkv.base.binary.Bytes;
-import org.consulkv.faults.Shard;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.pki.Issuer;
 import org.consulkv.testkit.calls.Message;
 import org.consulkv.testkit.calls.Message.Variant;
@@ -38,12 +39,8 @@ import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,14 +54,12 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Execution(ExecutionMode.SAME_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 3, unit = TimeUnit.HOURS)
 @FaultTier
 class CallBoundsTest {
   private static final String READ =
       "node_prefix \"\" {policy=\"read\"} service_prefix \"\" {policy=\"read\"}";
   private static final Pattern LIMIT = Pattern.compile("longer than (\\d+) bytes");
-  private static final Duration ANSWER = Duration.ofSeconds(30);
 
   /// Some variants are blocking queries.
   private static final Duration SHORT_WAIT = Duration.ofMillis(LoadedServer.LONG ? 1000 : 100);
@@ -195,28 +190,23 @@ class CallBoundsTest {
   }
 
   @TestFactory
-  @Order(1)
   Stream<DynamicTest> answersOtherClientsDuringAnyCall() {
     String only = System.getProperty("faults.methods", ".*");
     List<String> selected =
-        Shard.ofThisRun()
-            .of(methods.stream().filter(method -> method.matches(only)).sorted().toList());
-    var budget = new TimeBudget(selected.size());
-    return selected.stream()
-        .map(method -> DynamicTest.dynamicTest(method, () -> attack(method, budget.nextShare())));
+        methods.stream().filter(method -> method.matches(only)).sorted().toList();
+    return Stream.concat(
+        TimeSlice.ofThisRun()
+            .sample(selected)
+            .map(method -> DynamicTest.dynamicTest(method, () -> attack(method))),
+        Stream.of(DynamicTest.dynamicTest("starts again with what it stored", server::restart)));
   }
 
-  @Test
-  @Order(2)
-  void startsAgainWithWhatItStored() {
-    server.restart();
-  }
-
-  private void attack(String method, Duration time) throws IOException {
+  private void attack(String method) throws IOException {
     if (!server.isRunning()) {
       server.restart();
     }
-    String oversized = call(method, new byte[(LoadedServer.LONG ? 60 : 5) * MIB], ANSWER);
+    String oversized =
+        call(method, new byte[(LoadedServer.LONG ? 60 : 5) * MIB], TimeLimits.RESPONSE);
     assertThat(oversized).startsWith(REFUSED);
     assertHealthy("oversized");
     if (oversized.contains("requires the certificate of a server")) {
@@ -226,7 +216,7 @@ class CallBoundsTest {
     int size = (limit.find() ? Integer.parseInt(limit.group(1)) : MIB) - EXAMPLE_BYTES;
     Example example = example(method);
     String token = server.token(example.rules());
-    assertThat(call(method, example.request().apply(token), ANSWER))
+    assertThat(call(method, example.request().apply(token), TimeLimits.RESPONSE))
         .doesNotStartWith(REFUSED)
         .doesNotContain("Permission denied", "BAD_REQUEST", "REFUSED", "FORBIDDEN")
         .isNotEqualTo(WAITING);
@@ -235,7 +225,7 @@ class CallBoundsTest {
       Collections.shuffle(
           variants.subList(1, variants.size()),
           new Random(Long.getLong("faults.seed", 1) + secret.length()));
-      BooleanSupplier hasTime = TimeBudget.within(time.dividedBy(2));
+      BooleanSupplier hasTime = TimeSlice.ofThisRun().startPart(4);
       int planned = Math.min(VARIANTS, variants.size());
       int sent = 0;
       while (sent < planned && (sent == 0 || hasTime.getAsBoolean())) {
@@ -246,7 +236,7 @@ class CallBoundsTest {
             .doesNotContain("internal error");
         assertHealthy(what);
       }
-      TimeBudget.reportOmitted(method, planned - sent, planned);
+      System.out.printf("%s: sent %d of %d inputs%n", method, sent, variants.size());
       flood(method, variants.getFirst().ofSize().apply(size));
       flood(method, example.request().apply(secret));
     }
@@ -280,6 +270,7 @@ class CallBoundsTest {
               .completeOnTimeout(null, FLOOD.toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(_ -> null)
               .join();
+      server.awaitBystander();
       for (CallConnection connection : connections) {
         connection.close();
       }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.consulkv.faults.consul.ConsulConnection;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
@@ -92,8 +93,12 @@ class ConsulBoundsTest {
 
   @TestFactory
   Stream<DynamicTest> keepsAnsweringOthers() {
-    return ConsulAttack.all(reader).stream()
-        .filter(attack -> attack.name().matches(SELECTED))
+    List<ConsulAttack> selected =
+        ConsulAttack.all(reader).stream()
+            .filter(attack -> attack.name().matches(SELECTED))
+            .toList();
+    return TimeSlice.ofThisRun()
+        .sample(selected)
         .map(attack -> DynamicTest.dynamicTest(attack.name(), () -> withstand(attack)));
   }
 
@@ -130,6 +135,7 @@ class ConsulBoundsTest {
         }
         threads.shutdown();
         boolean _ = threads.awaitTermination(FLOOD.toMillis(), TimeUnit.MILLISECONDS);
+        server.awaitBystander();
       } finally {
         for (ConsulConnection connection : connections) {
           connection.close();

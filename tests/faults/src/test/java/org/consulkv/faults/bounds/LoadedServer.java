@@ -159,6 +159,11 @@ final class LoadedServer implements AutoCloseable {
         .orElseThrow();
   }
 
+  /// As [Bystander#awaitRound].
+  void awaitBystander() {
+    bystander.awaitRound();
+  }
+
   /// As [Bystander#takeComplaint].
   Optional<String> takeComplaint() {
     return bystander.takeComplaint();

@@ -10,33 +10,34 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.consulkv.faults.Repeater;
 import org.consulkv.faults.node.Host;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
+import org.consulkv.faults.node.TimeLimits;
+import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// One token sends every kind of costly request at once, through a server with a heap of 256 MB and
 /// through a client agent. Another token uses both as an application would.
+///
+/// The test counts instead of measuring times. With one FIFO queue, a costly request of the modest
+/// token would wait for the whole backlog of the noisy one. With fair queuing, only a few noisy
+/// requests complete meanwhile, on a slow machine as on a fast one.
 @Isolated
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class NoisyClientTest {
   private static final String RULES =
@@ -50,12 +51,13 @@ class NoisyClientTest {
   /// Twice the time after which the leader ends a session that is not renewed.
   private static final Duration LOAD_TIME = Duration.ofSeconds(40);
 
-  /// The short form shares its machine, and its agents run without the optimizing compiler.
-  private static final long ALLOWED_MILLIS =
-      Integer.getInteger("faults.answer_millis", LoadedServer.LONG ? 1000 : 3000);
+  /// The flood also lasts until the modest token has sent each kind of request this often.
+  private static final int MIN_ROUNDS = 5;
 
-  /// Requests that are costly themselves, and need that time after their wait.
-  private static final Set<String> COSTLY_KINDS = Set.of("long query", "costly write", "sync");
+  /// Noisy clients at each agent that repeat a long query, and that repeat a costly write.
+  private static final int LIST_CLIENTS = 20;
+
+  private static final int ENTRY_CLIENTS = 30;
 
   private static final int TREE_KEYS = 2_000;
   private static final BodyPublisher LARGE_VALUE = Traffic.body("x".repeat(400_000));
@@ -74,13 +76,13 @@ class NoisyClientTest {
   }
 
   @Test
-  void anotherTokenKeepsItsSessionsAndWaitsForOneCostlyRequest() throws IOException {
+  void anotherTokenKeepsItsSessionsAndDoesNotWaitForTheBacklog() throws IOException {
     try (var server = new LoadedServer(folder);
         Node agent = clientAgentOf(server.node())) {
       agent.start().awaitRegistered();
       String noisy = server.token(RULES);
       String modest = server.token(RULES);
-      var costlyMillis = new AtomicLong(longestCostlyRequest(server.node(), noisy));
+      assertAcceptedWithoutLoad(server.node(), noisy);
       try (var noisyAtServer = new Traffic(server.node(), noisy);
           var noisyAtAgent = new Traffic(agent, noisy);
           var modestAtServer = new Traffic(server.node(), modest);
@@ -91,15 +93,16 @@ class NoisyClientTest {
         stallSyncs(agent, noisy);
         flood(noisyAtServer, "a");
         flood(noisyAtAgent, "b");
-        repeatForLoadTime(
-            () -> costlyMillis.accumulateAndGet(longestApplyMillis(server), Math::max),
+        var lists = new Overtaking("list", List.of(noisyAtServer, noisyAtAgent));
+        var entries = new Overtaking("entry", List.of(noisyAtServer, noisyAtAgent));
+        repeatDuringLoad(
             List.of(
                 () -> renew(modestAtServer, first),
                 () -> renew(modestAtAgent, second),
-                () -> behave(modestAtServer, first),
-                () -> behave(modestAtAgent, second)));
+                () -> behave(modestAtServer, first, lists, entries),
+                () -> behave(modestAtAgent, second, lists, entries)));
 
-        System.out.println("one costly request: " + costlyMillis + " ms");
+        System.out.println(lists + "\n" + entries);
         System.out.println("noisy, server: " + noisyAtServer + "\nnoisy, agent: " + noisyAtAgent);
         System.out.println(
             "modest, server: " + modestAtServer + "\nmodest, agent: " + modestAtAgent);
@@ -107,7 +110,9 @@ class NoisyClientTest {
         assertThat(server.get("/v1/kv/modest/first").findPath("Session").asText()).isEqualTo(first);
         assertThat(server.get("/v1/kv/modest/second").findPath("Session").asText())
             .isEqualTo(second);
-        List.of(modestAtServer, modestAtAgent).forEach(it -> assertServed(it, costlyMillis.get()));
+        List.of(modestAtServer, modestAtAgent).forEach(NoisyClientTest::assertServed);
+        assertThat(lists.median()).as("%s", lists).isLessThan(LIST_CLIENTS);
+        assertThat(entries.median()).as("%s", entries).isLessThan(ENTRY_CLIENTS);
         List.of(noisyAtServer, noisyAtAgent).forEach(NoisyClientTest::assertSlowedDown);
       }
     }
@@ -122,15 +127,9 @@ class NoisyClientTest {
             .withJavaOptions("-Xmx256m"));
   }
 
-  private static void assertServed(Traffic modest, long costlyMillis) {
+  private static void assertServed(Traffic modest) {
     assertThat(modest.statuses())
         .allSatisfy((kind, statuses) -> assertThat(statuses).as(kind).containsExactly(200));
-    assertThat(modest.longestMillis())
-        .allSatisfy((kind, millis) ->
-            assertThat(millis)
-                .as(kind)
-                .isLessThanOrEqualTo(
-                    ALLOWED_MILLIS + costlyMillis * (COSTLY_KINDS.contains(kind) ? 2 : 1)));
   }
 
   private static void assertSlowedDown(Traffic noisy) {
@@ -140,14 +139,13 @@ class NoisyClientTest {
   }
 
   /// Sends each kind of costly request alone.
-  private static long longestCostlyRequest(Node server, String token) {
+  private static void assertAcceptedWithoutLoad(Node server, String token) {
     try (var alone = new Traffic(server, token)) {
       syncAndDelete(alone, "noisy/alone/");
       lockManyKeys(alone, "noisy/alone/");
       registerManyChecks(alone, "alone");
       alone.get("list", LONG_QUERY);
       assertThat(alone.statuses().values()).containsOnly(List.of(200));
-      return Collections.max(alone.longestMillis().values());
     }
   }
 
@@ -164,11 +162,11 @@ class NoisyClientTest {
     noisy.repeat(30, _ -> noisy.send("transaction", "PUT", "txn", transaction));
     noisy.repeat(30, _ -> noisy.send("large value", "PUT", "kv/load/1?cas=1", LARGE_VALUE));
     noisy.repeat(
-        30,
+        ENTRY_CLIENTS,
         i ->
             noisy.send(
                 "entry", "PUT", "config", "{'Kind':'service-resolver','Name':'r" + i + "'}"));
-    noisy.repeat(20, _ -> noisy.get("list", LONG_QUERY));
+    noisy.repeat(LIST_CLIENTS, _ -> noisy.get("list", LONG_QUERY));
     noisy.repeat(10, _ -> noisy.get("blocking list", "kv/?keys&index=1"));
     noisy.repeat(
         20,
@@ -228,37 +226,77 @@ class NoisyClientTest {
     modest.send("renew", "PUT", "session/renew/" + session, "");
   }
 
-  private static void behave(Traffic modest, String session) {
+  private static void behave(Traffic modest, String session, Overtaking lists, Overtaking entries) {
     String prefix = "modest/" + session + "/";
     modest.send("put", "PUT", "kv/" + prefix + "a", "value");
     modest.get("get", "kv/" + prefix + "a");
     modest.get("health", "health/service/service-9999");
-    modest.get("long query", "kv/load/?recurse&count");
+    lists.count(() -> modest.get("long query", "kv/load/?recurse&count"));
     modest.send("sync", "PUT", "kv-sync/" + prefix, "{'Set':[{'Key':'" + prefix + "b'}]}");
-    modest.send("costly write", "PUT", "config", "{'Kind':'service-resolver','Name':'modest'}");
+    entries.count(() ->
+        modest.send(
+            "costly write", "PUT", "config", "{'Kind':'service-resolver','Name':'modest'}"));
     modest.send("delete tree", "DELETE", "kv/" + prefix + "?recurse", "");
   }
 
-  /// A command takes longer than alone while the flood uses all processors.
-  private static long longestApplyMillis(LoadedServer server) {
-    return server
-        .get("/v1/agent/metrics")
-        .get("Samples")
-        .valueStream()
-        .filter(sample -> sample.get("Name").asText().endsWith("raft.fsm.apply"))
-        .mapToLong(sample -> sample.get("Max").asLong())
-        .max()
-        .orElse(0);
+  /// Repeats each client until the load time has passed and all have had enough rounds.
+  private static void repeatDuringLoad(List<Runnable> clients) {
+    long startNanos = System.nanoTime();
+    List<AtomicInteger> rounds = new ArrayList<>();
+    try (var threads = new Repeater()) {
+      for (Runnable client : clients) {
+        var count = new AtomicInteger();
+        rounds.add(count);
+        threads.repeat(
+            Duration.ofMillis(100),
+            () -> {
+              client.run();
+              count.incrementAndGet();
+            });
+      }
+      for (int round = 1; round <= MIN_ROUNDS; round++) {
+        int required = round;
+        Await.until(
+            TimeLimits.HANG,
+            () -> rounds.stream().allMatch(count -> count.get() >= required),
+            () -> "the modest clients complete round " + required + ": " + rounds);
+      }
+      Await.until(() -> System.nanoTime() - startNanos >= LOAD_TIME.toNanos());
+    }
   }
 
-  private static void repeatForLoadTime(Runnable observer, List<Runnable> clients) {
-    try (ScheduledExecutorService threads = Executors.newScheduledThreadPool(clients.size() + 1)) {
-      var _ = threads.scheduleWithFixedDelay(observer, 0, 4, TimeUnit.SECONDS);
-      clients.forEach(client -> {
-        var _ = threads.scheduleWithFixedDelay(client, 0, 100, TimeUnit.MILLISECONDS);
-      });
-      var ended = new CompletableFuture<Boolean>();
-      ended.completeOnTimeout(true, LOAD_TIME.toSeconds(), TimeUnit.SECONDS).join();
+  /// Counts the noisy requests of one kind that succeed during each modest request. A single count
+  /// can be high because the test's own thread was not scheduled, so the test uses the median.
+  ///
+  /// Threading: thread-safe.
+  private static final class Overtaking {
+    private final String kind;
+    private final List<Traffic> noisy;
+    private final Queue<Integer> counts = new ConcurrentLinkedQueue<>();
+
+    Overtaking(String kind, List<Traffic> noisy) {
+      this.kind = kind;
+      this.noisy = noisy;
+    }
+
+    void count(Runnable modestRequest) {
+      int before = successes();
+      modestRequest.run();
+      counts.add(successes() - before);
+    }
+
+    private int successes() {
+      return noisy.stream().mapToInt(traffic -> traffic.successes(kind)).sum();
+    }
+
+    int median() {
+      List<Integer> sorted = counts.stream().sorted().toList();
+      return sorted.get(sorted.size() / 2);
+    }
+
+    @Override
+    public String toString() {
+      return "noisy requests of the kind '" + kind + "' during each modest one: " + counts;
     }
   }
 

@@ -12,12 +12,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.consulkv.faults.Shard;
 import org.consulkv.faults.bounds.Attacks.Attack;
 import org.consulkv.faults.bounds.Request.Response;
 import org.consulkv.faults.node.Credentials;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +78,7 @@ class RouteBoundsTest {
   /// The share of the examples whose first attack is also sent over many connections at once.
   private static final double CONCURRENT_SHARE = share("faults.concurrent", 0.05);
 
+  private static final int OPERATIONS_PER_SLICE = 10;
   private static final int ANONYMOUS_BYTES = 60_000;
   private static final int SMALLEST_BYTES = 1000;
   private static final int CONCURRENT_REQUESTS = 16;
@@ -88,7 +88,7 @@ class RouteBoundsTest {
 
   private final List<String> tokens = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
-  private final List<Runnable> postponed = new ArrayList<>();
+
   private LoadedServer server;
   private JsonNode document;
   private List<Example> examples;
@@ -165,29 +165,20 @@ class RouteBoundsTest {
   Stream<DynamicTest> answersOtherClientsDuringAnyRequest() {
     String only = System.getProperty("faults.operations", ".*");
     List<Example> selected =
-        Shard.ofThisRun()
-            .of(examples.stream().filter(example -> example.name().matches(only)).toList());
-    var budget = new TimeBudget(selected.size() + 1);
+        examples.stream().filter(example -> example.name().matches(only)).toList();
     return Stream.concat(
-        selected.stream()
-            .map(example -> timed(example.name(), budget, hasTime -> attack(example, hasTime))),
-        Stream.of(timed("postponed inputs", budget, this::sendPostponed)));
+        TimeSlice.ofThisRun().sample(selected).map(this::testOf),
+        Stream.of(DynamicTest.dynamicTest("starts again with what it stored", server::restart)));
   }
 
-  private DynamicTest timed(String name, TimeBudget budget, Consumer<BooleanSupplier> attacks) {
+  private DynamicTest testOf(Example example) {
     return DynamicTest.dynamicTest(
-        name,
+        example.name(),
         () -> {
           problems.clear();
-          attacks.accept(TimeBudget.within(budget.nextShare()));
-          assertThat(problems).as(name).isEmpty();
+          attack(example, TimeSlice.ofThisRun().startPart(OPERATIONS_PER_SLICE));
+          assertThat(problems).as(example.name()).isEmpty();
         });
-  }
-
-  @Test
-  @Order(3)
-  void startsAgainWithWhatItStored() {
-    server.restart();
   }
 
   private void attack(Example example, BooleanSupplier hasTime) {
@@ -209,25 +200,11 @@ class RouteBoundsTest {
         if (random.nextDouble() < CONCURRENT_SHARE) {
           accepted.ifPresent(request -> sendConcurrently(example, request, token));
         }
-      } else if (random.nextDouble() < (attack.isCentral() ? CENTRAL_SHARE : OTHER_SHARE)) {
-        Runnable input = () -> sendInAllSizes(example, attack, token);
-        if (hasTime.getAsBoolean()) {
-          input.run();
-        } else {
-          postponed.add(input);
-        }
+      } else if (random.nextDouble() < (attack.isCentral() ? CENTRAL_SHARE : OTHER_SHARE)
+          && hasTime.getAsBoolean()) {
+        var _ = sendInAllSizes(example, attack, token);
       }
     }
-  }
-
-  /// Uses the time that operations with few inputs have left.
-  private void sendPostponed(BooleanSupplier hasTime) {
-    Collections.shuffle(postponed, new Random(Long.getLong("faults.seed", 1)));
-    int sent = 0;
-    while (sent < postponed.size() && hasTime.getAsBoolean()) {
-      postponed.get(sent++).run();
-    }
-    TimeBudget.reportOmitted("postponed inputs", postponed.size() - sent, postponed.size());
   }
 
   /// Returns the largest request that was accepted.

@@ -7,28 +7,24 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consulkv.faults.node.Distribution;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs scripts and watches on an agent with the limits of a small container.
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @FaultTier
 class SmallMachineTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /// Leaves 150 processes and threads to the agent. The limit does not bind root.
   private static final String LIMITED =
@@ -87,7 +83,7 @@ class SmallMachineTest {
       node.change(settings.with("watches", list(4, i -> watch + (i % 2 == 0) + " }")));
       node.start();
 
-      Await.until(LIMIT, () -> !node.isRunning() || lines(sizes).size() == 4, node::tail);
+      Await.until(TimeLimits.HANG, () -> !node.isRunning() || lines(sizes).size() == 4, node::tail);
 
       assertThat(lines(sizes))
           .as(node::tail)
@@ -99,7 +95,7 @@ class SmallMachineTest {
   private static void awaitOutput(Node node, String text) {
     String path = "/v1/agent/checks?filter=Output+contains+%22" + text.replace(' ', '+') + "%22";
     Await.until(
-        LIMIT,
+        TimeLimits.HANG,
         () -> !node.isRunning() || send(node, "GET", path, "").text().contains(text),
         node::tail);
     assertThat(node.isRunning()).as(node::tail).isTrue();

@@ -11,8 +11,8 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 
 /// The requests of one token to one agent, with their statuses and longest waits by kind.
 ///
@@ -90,7 +91,7 @@ final class Traffic implements AutoCloseable {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(base + path))
             .header("X-Consul-Token", token)
-            .timeout(Duration.ofMinutes(1))
+            .timeout(TimeLimits.RESPONSE)
             .method(method, body)
             .build();
     long startNanos = System.nanoTime();
@@ -128,8 +129,9 @@ final class Traffic implements AutoCloseable {
     return found;
   }
 
-  synchronized Map<String, Long> longestMillis() {
-    return new TreeMap<>(longestMillis);
+  /// Returns how many requests of this kind have had status 200.
+  synchronized int successes(String kind) {
+    return statuses.getOrDefault(kind, Collections.emptySortedMap()).getOrDefault(200, 0);
   }
 
   @Override

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +25,7 @@ import org.consulkv.faults.node.Host;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
+import org.consulkv.faults.sampling.TimeSlice;
 import org.consulkv.testkit.calls.Message;
 import org.consulkv.testkit.calls.OperationExample;
 import org.consulkv.testkit.machine.Await;
@@ -58,7 +58,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @FaultTier
 class WaiterBoundsTest {
-  private static final int VERSIONS = LoadedServer.LONG ? 200 : 60;
+  /// Enough to exceed the heap.
+  private static final int MIN_VERSIONS = 60;
+
+  private static final int VERSIONS = LoadedServer.LONG ? 200 : MIN_VERSIONS;
   private static final int WAITERS = 400;
 
   /// The short form opens a waiter for so many versions only once, if the response is short.
@@ -72,10 +75,6 @@ class WaiterBoundsTest {
 
   private static final int VALUE_BYTES = 480_000;
   private static final int LONG_RESPONSE_BYTES = 64 << 10;
-
-  /// The responses to one change take seconds of processor time together, on any machine.
-  private static final Duration SLOWEST_ANSWER =
-      Duration.ofMillis(Integer.getInteger("faults.answer_millis", 10_000));
 
   private static final long FUTURE_INDEX = 999_999_999;
   private static final String STREAM = "Accept: application/x-ndjson\r\n";
@@ -147,7 +146,7 @@ class WaiterBoundsTest {
   @Test
   void survivesWaitersThatHaveEachSeenAnotherVersion() {
     withstand(clients -> {
-      for (int round = 0; round < VERSIONS; round++) {
+      for (int round : TimeSlice.ofThisRun().repetitions(MIN_VERSIONS, VERSIONS)) {
         change(VALUES);
         for (Example route : round % SHORT_STRIDE == 0 ? routes : longRoutes) {
           for (String mode : List.of("", accepts(route, "cached") ? "&cached" : "&stale")) {
@@ -163,7 +162,8 @@ class WaiterBoundsTest {
 
   @TestFactory
   Stream<DynamicTest> survivesSlowReadersThatEachGetAnotherVersion() {
-    return Stream.of("", STREAM)
+    return TimeSlice.ofThisRun()
+        .sample(List.of("", STREAM))
         .map(header ->
             DynamicTest.dynamicTest(
                 header.isEmpty() ? "responses" : "streams",
@@ -171,7 +171,7 @@ class WaiterBoundsTest {
   }
 
   private void readSlowly(StalledClients clients, String header) {
-    for (int round = 0; round < VERSIONS; round++) {
+    for (int round : TimeSlice.ofThisRun().repetitions(MIN_VERSIONS, VERSIONS)) {
       change(VALUES);
       for (Example route : round % SHORT_STRIDE == 0 ? routes : longRoutes) {
         // Only the values exceed the buffers of a socket, so the short form prefers them.
@@ -189,14 +189,18 @@ class WaiterBoundsTest {
   /// A response takes another way if it is built in one piece, shared or streamed.
   @TestFactory
   Stream<DynamicTest> survivesOneChangeThatWakesManyDifferentQueries() {
-    return (LoadedServer.LONG ? Stream.of(1, 3, VALUES) : Stream.of(1, VALUES))
-        .flatMap(values ->
-            Stream.of("server", "client", "calls")
-                .map(way ->
-                    DynamicTest.dynamicTest(
-                        way + ", " + values + " values",
-                        () -> withstand(clients -> wake(clients, way, values)))))
-        .filter(test -> test.getDisplayName().matches(System.getProperty("faults.attacks", ".*")));
+    List<DynamicTest> tests =
+        (LoadedServer.LONG ? Stream.of(1, 3, VALUES) : Stream.of(1, VALUES))
+            .flatMap(values ->
+                Stream.of("server", "client", "calls")
+                    .map(way ->
+                        DynamicTest.dynamicTest(
+                            way + ", " + values + " values",
+                            () -> withstand(clients -> wake(clients, way, values)))))
+            .filter(
+                test -> test.getDisplayName().matches(System.getProperty("faults.attacks", ".*")))
+            .toList();
+    return TimeSlice.ofThisRun().sample(tests);
   }
 
   private void wake(StalledClients clients, String way, int values) {
@@ -364,8 +368,8 @@ class WaiterBoundsTest {
 
     List<Integer> logged = agents().stream().map(agent -> agent.log().length()).toList();
     try (var clients = new StalledClients(token);
-        var near = new Bystander(server.httpPort(), SLOWEST_ANSWER);
-        var other = new Bystander(client.settings().ports().http(), SLOWEST_ANSWER)) {
+        var near = new Bystander(server.httpPort());
+        var other = new Bystander(client.settings().ports().http())) {
       try {
         attack.accept(clients);
       } finally {

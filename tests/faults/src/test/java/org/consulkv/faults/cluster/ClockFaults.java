@@ -7,12 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Makes the clock of a server wrong, and waits until the server itself reports the wrong time.
 /// Each method returns the action that corrects the clock.
 final class ClockFaults {
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long VISIBLE_MILLIS = 250;
   private static final Pattern TIME = Pattern.compile("\"CollectionTime\": ?(\\d+)");
 
@@ -20,7 +20,7 @@ final class ClockFaults {
 
   static Runnable jump(Node node, Duration offset) {
     node.clock().setOffset(offset);
-    awaitOffset(node, millis -> Math.abs(millis - offset.toMillis()) < TIMEOUT.toMillis());
+    awaitOffset(node, millis -> Math.abs(millis - offset.toMillis()) < TimeLimits.HANG.toMillis());
     return () -> correct(node);
   }
 
@@ -41,7 +41,7 @@ final class ClockFaults {
   /// Tests the part of the offset that the duration of the request cannot explain.
   private static void awaitOffset(Node node, LongPredicate expectedMillis) {
     Await.until(
-        TIMEOUT,
+        TimeLimits.HANG,
         () -> {
           long before = System.currentTimeMillis();
           Answer answer = node.client().get("/v1/agent/host");

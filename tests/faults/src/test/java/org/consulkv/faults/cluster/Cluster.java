@@ -14,6 +14,7 @@ import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// A cluster of servers, each on a host of its own.
@@ -21,7 +22,6 @@ import org.consulkv.testkit.machine.Await;
 /// Threading: confined to its creator.
 public final class Cluster implements AutoCloseable {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
 
   private final Path folder;
   private final Network network;
@@ -106,7 +106,7 @@ public final class Cluster implements AutoCloseable {
   public Node leader() {
     List<Node> found = new ArrayList<>();
     Await.until(
-        ELECTION_TIMEOUT,
+        TimeLimits.HANG,
         () -> {
           reportedByMajority().ifPresent(found::add);
           return !found.isEmpty();

@@ -9,6 +9,7 @@ import org.consulkv.faults.network.Link;
 import org.consulkv.faults.network.Machine;
 import org.consulkv.faults.network.Network;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Faults that can be injected into a cluster and healed.
@@ -162,7 +163,7 @@ public enum Fault {
     long before = network.droppedPackets();
     return () -> {
       Await.until(
-          Duration.ofSeconds(30),
+          TimeLimits.HANG,
           () -> network.droppedPackets() > before,
           () -> "the fault loses a packet");
       network.heal();

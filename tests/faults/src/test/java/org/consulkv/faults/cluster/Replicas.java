@@ -11,12 +11,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Compares the state of servers by the checksums that they keep of it.
 public final class Replicas {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private Replicas() {}
@@ -27,7 +27,7 @@ public final class Replicas {
   public static void assertAgree(List<Node> servers) {
     for (Node other : servers.subList(1, servers.size())) {
       Await.until(
-          TIMEOUT,
+          TimeLimits.HANG,
           () -> agree(servers.getFirst(), other),
           () ->
               "%s has applied what %s has%s"

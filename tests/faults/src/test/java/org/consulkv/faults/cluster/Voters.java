@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// The voters of the Raft group, as a server reports them.
@@ -29,11 +30,11 @@ public final class Voters {
   /// Waits until each of these servers reports exactly them as the voters.
   ///
   /// @throws AssertionError after the time limit
-  public static void awaitAllSee(List<Node> servers, Duration limit) {
+  public static void awaitAllSee(List<Node> servers) {
     var names = new TreeSet<>(servers.stream().map(node -> node.settings().name()).toList());
     for (Node server : servers) {
       Await.until(
-          limit,
+          TimeLimits.HANG,
           () -> idsByName(server).keySet().equals(names),
           () ->
               "%s has the voters %s, not %s%s"

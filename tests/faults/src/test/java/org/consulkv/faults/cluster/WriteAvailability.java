@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 
 /// Measures the time until writes succeed.
 ///
@@ -25,14 +26,14 @@ public final class WriteAvailability {
   /// are sent continuously, without waiting for the outcome of previous ones.
   ///
   /// @return the longest time of all nodes
-  /// @throws AssertionError if a node takes longer than the limit
-  public static Duration untilAllTakeWrites(List<Node> nodes, Duration limit) {
+  /// @throws AssertionError if a node accepts no write
+  public static Duration untilAllTakeWrites(List<Node> nodes) {
     long start = System.nanoTime();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Probe> probes = nodes.stream().map(node -> new Probe(node, executor)).toList();
       long last = start;
       for (Probe probe : probes) {
-        last = Math.max(last, probe.await(start + limit.toNanos()));
+        last = Math.max(last, probe.await(start + TimeLimits.HANG.toNanos()));
       }
       executor.shutdownNow();
       return Duration.ofNanos(last - start);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Random;
 import org.consulkv.faults.disk.FaultyDisk.Call;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Faults of the [FaultyDisk] of one server. `FLIPPED` faults change one bit of each of their files
@@ -45,8 +46,6 @@ public enum DiskFault {
   FLIPPED_GOSSIP_MEMBERS,
   ROTTEN_LOG_MIDDLE,
   ROTTEN_CLOSED_SEGMENT;
-
-  private static final Duration REACH_LIMIT = Duration.ofMinutes(2);
 
   /// Returns the files in which this fault flips a bit. They must exist.
   public List<DataFile> files() {
@@ -116,7 +115,7 @@ public enum DiskFault {
   /// @throws AssertionError if that does not happen
   public void awaitReached(Node server) {
     Await.until(
-        REACH_LIMIT,
+        TimeLimits.HANG,
         () -> FaultyDisk.of(server).hits() > 0,
         () -> server.settings().name() + " reaches the fault " + this + server.tail());
   }
@@ -126,7 +125,7 @@ public enum DiskFault {
   public void awaitRewritten(Node server) {
     if (isLatent() && !files().isEmpty()) {
       Await.until(
-          REACH_LIMIT,
+          TimeLimits.HANG,
           () ->
               server.files("raft/[^/]+/current/log_.*").stream()
                   .noneMatch(FaultyDisk.of(server)::isWatched),

@@ -17,14 +17,12 @@ import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests the library with a Java process, because it must replace the functions that the JDK calls.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @FaultTier
 class FaultyDiskTest {
   private static final String SYNCED = "s".repeat(100);

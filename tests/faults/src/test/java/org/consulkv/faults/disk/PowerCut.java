@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Effects of a power cut on the writes that were not synced. Changes of directories survive.
@@ -16,7 +17,6 @@ public enum PowerCut {
 
   private static final Duration WRITE_TIMEOUT = Duration.ofMillis(100);
   private static final Duration LIMIT = Duration.ofSeconds(1);
-  private static final Duration ATTEMPTS_LIMIT = Duration.ofSeconds(60);
 
   /// Kills servers when each has an unsynced write in its log, and damages their files. They must
   /// be in contact with a leader.
@@ -24,7 +24,7 @@ public enum PowerCut {
   /// @throws AssertionError if there is no such moment
   public void inject(List<Node> servers, Random random) {
     Await.until(
-        ATTEMPTS_LIMIT,
+        TimeLimits.HANG,
         () -> holdWrites(servers),
         () -> "each server has an unsynced write in its log" + servers.getFirst().tail());
     servers.forEach(Node::kill);

@@ -21,6 +21,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.faults.node.TimeLimits;
 
 /// The response of a server to the bytes sent on one connection.
 ///
@@ -30,7 +31,7 @@ record Exchange(String answer, boolean closed) {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int SHOWN_BYTES = 4_000;
   private static final int RETRY_MILLIS = 500;
-  private static final int TRIES = 20;
+  private static final int TRIES = (int) TimeLimits.RESPONSE.toMillis() / RETRY_MILLIS;
   private static final int HANDSHAKE_MILLIS = 30_000;
 
   /// Sends the input over a new connection to the loopback address and reads until the server

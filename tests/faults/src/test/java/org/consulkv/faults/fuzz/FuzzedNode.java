@@ -10,7 +10,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -20,6 +19,7 @@ import org.consulkv.faults.node.Client;
 import org.consulkv.faults.node.Node;
 import org.consulkv.faults.node.NodeSettings;
 import org.consulkv.faults.node.Ports;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// A server that receives malformed input, with the checks that must hold afterwards.
@@ -42,7 +42,6 @@ final class FuzzedNode implements AutoCloseable {
   static final String CONFIDENTIAL = "zzzzzzzzzzzz";
 
   private static final String CLOSE = " HTTP/1.0\r\nHost: x\r\n";
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// Number of equal states in a row after which no earlier request has further effects.
   private static final int STABLE_READS = 10;
@@ -98,7 +97,8 @@ final class FuzzedNode implements AutoCloseable {
 
   private void createObjects() {
     // Otherwise an agent that has a leaf certificate creates the authority again after each reset.
-    assertThat(client.get("/v1/connect/ca/roots", TIMEOUT).reply().status()).isEqualTo(200);
+    assertThat(client.get("/v1/connect/ca/roots", TimeLimits.RESPONSE).reply().status())
+        .isEqualTo(200);
     for (String key : List.of("a", "a/b", "x/y/z", "é", "lock")) {
       client.put("/v1/kv/" + Client.escape(key), CONFIDENTIAL + key).reply();
     }
@@ -137,7 +137,7 @@ final class FuzzedNode implements AutoCloseable {
             .add(head.replace(CLOSE, CLOSE + "X-Consul-Token: " + node.settings().token() + "\r\n"))
             .add(body)
             .toBytes();
-    return Exchange.with(ports().http(), request, TIMEOUT, _ -> false);
+    return Exchange.with(ports().http(), request, TimeLimits.RESPONSE, _ -> false);
   }
 
   /// Restores the initial state.
@@ -194,8 +194,10 @@ final class FuzzedNode implements AutoCloseable {
 
   /// Asserts that other clients are served and that no unexpected error was logged.
   void assertHealthy() {
-    assertThat(client.put("/v1/kv/healthy", "yes", TIMEOUT).reply().body()).startsWith("true");
-    assertThat(client.get("/v1/kv/healthy?raw", TIMEOUT).reply().body()).isEqualTo("yes");
+    assertThat(client.put("/v1/kv/healthy", "yes", TimeLimits.RESPONSE).reply().body())
+        .startsWith("true");
+    assertThat(client.get("/v1/kv/healthy?raw", TimeLimits.RESPONSE).reply().body())
+        .isEqualTo("yes");
     try {
       List<String> failures = new ArrayList<>();
       for (String line = log.readLine(); line != null; line = log.readLine()) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,24 +17,22 @@ import org.consulkv.faults.consul.ConsulConnection;
 import org.consulkv.faults.consul.ConsulWire;
 import org.consulkv.faults.consul.RecordedCall;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends mutated messages to every port of a server with a small heap.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @FaultTier
 class HostileInputTest {
   /// Connections per run.
   private static final int CONNECTIONS = 40;
 
   private static final Duration QUICK = Duration.ofMillis(50);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Pattern SUCCESS = Pattern.compile("HTTP/1\\.[01] [23]\\d\\d ");
 
   private static final String SMALL_HEAP = "-Xmx128m";
@@ -81,7 +78,7 @@ class HostileInputTest {
     String before = node.state();
     for (int i = 0; i < CONNECTIONS; i++) {
       HttpInput input = HttpInput.make(gen, CORPUS, node.ids());
-      boolean succeeded = succeeds(input, input.delimited() ? TIMEOUT : QUICK);
+      boolean succeeded = succeeds(input, input.delimited() ? TimeLimits.RESPONSE : QUICK);
       String after = node.state();
       if (!succeeded && !after.equals(before)) {
         assertNoChange(input, silence -> succeeds(input, silence), Duration.ofSeconds(1));
@@ -113,8 +110,8 @@ class HostileInputTest {
     }
     boolean late = System.nanoTime() - startNanos >= silence.toNanos();
     String after = node.state();
-    if (late && !after.equals(before) && !silence.equals(TIMEOUT)) {
-      assertNoChange(input, succeeds, TIMEOUT);
+    if (late && !after.equals(before) && !silence.equals(TimeLimits.RESPONSE)) {
+      assertNoChange(input, succeeds, TimeLimits.RESPONSE);
     } else {
       assertThat(after).as(() -> "changed by the refused request " + input).isEqualTo(before);
     }
@@ -136,7 +133,7 @@ class HostileInputTest {
       }
       stream.number(DnsInput.last().length(), 2).add(DnsInput.last());
       Bytes bytes = stream.toBytes();
-      Exchange exchange = Exchange.with(port, bytes, TIMEOUT, DnsInput::answersLast);
+      Exchange exchange = Exchange.with(port, bytes, TimeLimits.RESPONSE, DnsInput::answersLast);
       FuzzedNode.assertNoInternals(exchange.answer(), Exchange.printable(bytes));
       assertThat(exchange.closed() || DnsInput.answersLast(exchange.answer())).isTrue();
       Exchange.with(port, Mutation.bytes(gen, bytes), QUICK, DnsInput::answersLast);
@@ -173,7 +170,7 @@ class HostileInputTest {
     String before = node.state();
     for (int i = 0; i < CONNECTIONS; i++) {
       CallInput input = CallInput.make(gen, CORPUS, node.ids(), id);
-      boolean succeeded = succeeds(input, input.calls() >= 0 ? TIMEOUT : QUICK);
+      boolean succeeded = succeeds(input, input.calls() >= 0 ? TimeLimits.RESPONSE : QUICK);
       String after = node.state();
       if (!succeeded && !after.equals(before)) {
         assertNoChange(input, silence -> succeeds(input, silence), Duration.ofSeconds(1));
@@ -197,7 +194,7 @@ class HostileInputTest {
         assertNoChange(
             Exchange.printable(ConsulWire.call(call.method(), body)),
             _ -> succeeds(call.method(), body),
-            TIMEOUT);
+            TimeLimits.RESPONSE);
         after = node.state();
       }
       before = after;

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.node.Client;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.seed.Gen;
 
 /// A client that uses a server while others attack it, and measures its response times.
 ///
 /// Threading: sends requests on its own thread; the methods are thread-safe.
 final class MeasuredClient implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final String KEY = "/v1/kv/bystander";
 
   private final FuzzedNode node;
@@ -40,11 +40,15 @@ final class MeasuredClient implements AutoCloseable {
     }
   }
 
-  private void ask() {
+  /// Sends one request to each port, and waits for the responses.
+  void ask() {
     Client client = node.client();
     // Writing the same value again does not change the state.
-    measure("write", () -> client.put(KEY, "value", TIMEOUT).reply().body().startsWith("true"));
-    measure("read", () -> client.get(KEY + "?raw", TIMEOUT).reply().body().equals("value"));
+    measure(
+        "write",
+        () -> client.put(KEY, "value", TimeLimits.RESPONSE).reply().body().startsWith("true"));
+    measure(
+        "read", () -> client.get(KEY + "?raw", TimeLimits.RESPONSE).reply().body().equals("value"));
     Bytes question = DnsInput.last();
     Bytes framed = new MessageBuilder().number(question.length(), 2).add(question).toBytes();
     int dns = node.ports().dns();
@@ -52,7 +56,7 @@ final class MeasuredClient implements AutoCloseable {
         "DNS over TCP",
         () ->
             DnsInput.answersLast(
-                Exchange.with(dns, framed, TIMEOUT, DnsInput::answersLast).answer()));
+                Exchange.with(dns, framed, TimeLimits.RESPONSE, DnsInput::answersLast).answer()));
     Bytes ping = new GossipInput(new Gen(0, 1), node.name(), Optional.empty()).last();
     int gossip = node.ports().serfLan();
     measure(
@@ -75,8 +79,8 @@ final class MeasuredClient implements AutoCloseable {
       outcome = what + ": " + e;
     }
     long nanos = System.nanoTime() - startNanos;
-    // A failure counts as slower than every response.
-    add(new Answer(outcome, outcome.equals(what) ? Duration.ofNanos(nanos) : TIMEOUT));
+    // A failure counts as a response that has reached the limit.
+    add(new Answer(outcome, outcome.equals(what) ? Duration.ofNanos(nanos) : TimeLimits.BYSTANDER));
   }
 
   private synchronized void add(Answer answer) {

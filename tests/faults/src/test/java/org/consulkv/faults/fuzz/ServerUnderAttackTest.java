@@ -10,25 +10,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Attacks the open ports of a server with a heap of 256 MB while another client uses it.
 @Isolated
-@Timeout(value = 3, unit = TimeUnit.MINUTES)
 @FaultTier
 class ServerUnderAttackTest {
-  /// The short form shares its machine with a build.
-  private static final Duration SLOWEST_ANSWER =
-      Duration.ofSeconds("long".equals(System.getProperty("faults")) ? 1 : 3);
 
   private static final Duration ATTACK = Duration.ofSeconds(2);
   private static final int MIB = 1 << 20;
@@ -72,7 +67,7 @@ class ServerUnderAttackTest {
       node.assertHealthy();
       assertThat(node.state()).isEqualTo(state);
       Await.until(
-          Duration.ofSeconds(30),
+          TimeLimits.HANG,
           () -> liveBytes(node) < memoryBytes + MAX_GROWTH_BYTES,
           () -> "uses as much memory as before, which was " + memoryBytes + " bytes");
     }
@@ -91,10 +86,15 @@ class ServerUnderAttackTest {
     }
   }
 
-  /// Returns an empty string if the other client was answered in time.
+  /// Returns an empty string if the other client was answered. Call it while the attack lasts, so
+  /// that the end of the attack cannot be what unblocks that client.
   private static String slowest(String attack, MeasuredClient measuredClient) {
+    measuredClient.ask();
     MeasuredClient.Answer slowest = measuredClient.takeSlowest();
-    return slowest.time().compareTo(SLOWEST_ANSWER) < 0 ? "" : "during " + attack + ": " + slowest;
+    System.out.println("slowest response during " + attack + ": " + slowest);
+    return slowest.time().compareTo(TimeLimits.BYSTANDER) < 0
+        ? ""
+        : "during " + attack + ": " + slowest;
   }
 
   private static Bytes largeRead() {

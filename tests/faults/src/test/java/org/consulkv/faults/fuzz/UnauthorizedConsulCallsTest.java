@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.consulkv.base.binary.Bytes;
@@ -32,13 +31,11 @@ import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Calls a secured server in Consul's protocol without sufficient permissions. The server's own
 /// default token may do everything, and must never apply.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @FaultTier
 class UnauthorizedConsulCallsTest {
   private static final String WEAK = "0e5d7c1a-3b64-4f28-9a07-d1c2b3a4f5e6";

@@ -7,29 +7,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
 import org.consulkv.base.binary.Bytes;
 import org.consulkv.faults.node.Credentials;
 import org.consulkv.faults.node.NodeSettings;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.seed.Gen;
 import org.consulkv.testkit.seed.SeededTest;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends mutated messages without a valid token or key to a secured server with a small heap. None
 /// may change or reveal its data.
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @FaultTier
 class UnauthorizedInputTest {
   private static final Duration QUICK = Duration.ofMillis(50);
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Corpus CORPUS = Corpus.read();
   private static final SocketFactory ANONYMOUS = Credentials.sockets(false);
   private static final SocketFactory CLIENT_AGENT = Credentials.sockets(true);
@@ -78,7 +75,10 @@ class UnauthorizedInputTest {
       HttpInput input = HttpInput.make(gen, CORPUS, node.ids());
       Exchange exchange =
           Exchange.with(
-              node.ports().http(), input.bytes(), input.delimited() ? TIMEOUT : QUICK, _ -> false);
+              node.ports().http(),
+              input.bytes(),
+              input.delimited() ? TimeLimits.RESPONSE : QUICK,
+              _ -> false);
       assertThat(exchange.closed() || !input.delimited()).as(() -> "answers " + input).isTrue();
       assertNoEffect(before, exchange, input);
     }
@@ -113,7 +113,7 @@ class UnauthorizedInputTest {
     String id = node.nodeId();
     for (int i = 0; i < 8; i++) {
       CallInput input = CallInput.make(gen, CORPUS, node.ids(), id);
-      Duration silence = input.calls() >= 0 ? TIMEOUT : QUICK;
+      Duration silence = input.calls() >= 0 ? TimeLimits.RESPONSE : QUICK;
       Exchange anonymous =
           Exchange.with(
               ANONYMOUS, node.ports().server(), input.bytes(), silence, CallInput::stopped);

@@ -8,12 +8,12 @@ import java.util.function.Function;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Answer.Reply;
 import org.consulkv.faults.node.Client;
+import org.consulkv.faults.node.TimeLimits;
 
 /// The key-value API of one node. Keys must not need escaping.
 ///
 /// Threading: thread-safe.
 public final class Kv {
-  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   /// Consistency mode of a read.
   public enum ReadConsistency {
@@ -86,7 +86,7 @@ public final class Kv {
             .formatted(
                 what, index, wait.toMillis(), what.endsWith("/") ? "&recurse" : "", parameters);
     // The API adds up to a sixteenth to the wait time.
-    return found(client.get(path, wait.plus(wait.dividedBy(16)).plus(RESPONSE_TIMEOUT)));
+    return found(client.get(path, wait.plus(wait.dividedBy(16)).plus(TimeLimits.RESPONSE)));
   }
 
   public Outcome<Boolean> put(String key, String value) {

@@ -9,16 +9,13 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
-@Timeout(value = 1, unit = TimeUnit.MINUTES)
 @FaultTier
 class NetworkTest {
   /// Limit for expected packets, even on a slow machine; [#WHILE] is the time to wait for

@@ -20,7 +20,6 @@ import java.util.function.Supplier;
 ///
 /// Threading: thread-safe. Calls block, so tests with many callers use virtual threads.
 public final class Client implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Supplier<String> base;
   private final Supplier<String> token;
@@ -49,7 +48,7 @@ public final class Client implements AutoCloseable {
 
   /// @param path including its query, as `/v1/kv/a?raw`
   public Answer get(String path) {
-    return get(path, TIMEOUT);
+    return get(path, TimeLimits.RESPONSE);
   }
 
   public Answer get(String path, Duration timeout) {
@@ -57,7 +56,7 @@ public final class Client implements AutoCloseable {
   }
 
   public Answer put(String path, String body) {
-    return put(path, body, TIMEOUT);
+    return put(path, body, TimeLimits.RESPONSE);
   }
 
   public Answer put(String path, String body, Duration timeout) {
@@ -65,18 +64,20 @@ public final class Client implements AutoCloseable {
   }
 
   public Answer post(String path, String body) {
-    return send(request(path, TIMEOUT).POST(BodyPublishers.ofString(body, UTF_8)).build());
+    return send(
+        request(path, TimeLimits.RESPONSE).POST(BodyPublishers.ofString(body, UTF_8)).build());
   }
 
   public Answer delete(String path) {
-    return send(request(path, TIMEOUT).DELETE().build());
+    return send(request(path, TimeLimits.RESPONSE).DELETE().build());
   }
 
   /// Opens a stream with one event on each line.
   ///
   /// @throws IOException also if the status is not 200
   public InputStream stream(String path) throws IOException, InterruptedException {
-    HttpRequest request = request(path, TIMEOUT).header("Accept", "application/x-ndjson").build();
+    HttpRequest request =
+        request(path, TimeLimits.RESPONSE).header("Accept", "application/x-ndjson").build();
     HttpResponse<InputStream> response = http.send(request, BodyHandlers.ofInputStream());
     if (response.statusCode() != 200) {
       response.body().close();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threading: thread-safe. One thread starts and stops the process; any thread may wait for it.
 public final class Node implements Endpoint, AutoCloseable {
-  private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration EXIT_LIMIT = Duration.ofSeconds(60);
   private static final int LOG_LINES_SHOWN = 40;
 
   private final Client client =
@@ -127,7 +124,7 @@ public final class Node implements Endpoint, AutoCloseable {
   /// @throws AssertionError if the process ends or does not serve in time
   public void awaitServing() {
     Await.until(
-        START_LIMIT,
+        TimeLimits.HANG,
         () -> {
           if (!running().isAlive()) {
             throw new AssertionError(
@@ -142,7 +139,7 @@ public final class Node implements Endpoint, AutoCloseable {
   /// Waits until the catalog has the node's `serfHealth` check, which sessions use by default.
   public void awaitRegistered() {
     Await.until(
-        START_LIMIT,
+        TimeLimits.HANG,
         () ->
             client.get("/v1/health/node/" + settings.name()) instanceof Answer.Reply reply
                 && reply.body().contains("serfHealth"),
@@ -155,7 +152,7 @@ public final class Node implements Endpoint, AutoCloseable {
   public boolean servesOrEnds() {
     Process launched = running();
     Await.until(
-        START_LIMIT,
+        TimeLimits.HANG,
         () -> !launched.isAlive() || serves(),
         () -> settings.name() + " serves or ends" + tail());
     setReady(launched.isAlive());
@@ -229,7 +226,7 @@ public final class Node implements Endpoint, AutoCloseable {
   public boolean awaitUp() {
     lock.lock();
     try {
-      long left = START_LIMIT.toNanos() * 2;
+      long left = TimeLimits.HANG.toNanos() * 2;
       while (!ready && !closed && left > 0) {
         left = changed.awaitNanos(left);
       }
@@ -309,7 +306,7 @@ public final class Node implements Endpoint, AutoCloseable {
 
   private int exitStatus(Process ending) {
     try {
-      if (!ending.waitFor(EXIT_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!ending.waitFor(TimeLimits.HANG.toNanos(), TimeUnit.NANOSECONDS)) {
         throw new AssertionError(settings.name() + " does not end" + tail());
       }
       return ending.exitValue();

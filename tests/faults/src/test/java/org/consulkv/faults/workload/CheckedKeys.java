@@ -16,6 +16,7 @@ import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Node;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Keys that are bound, rebound and deleted while their checks pass and fail. In the end, every
@@ -32,9 +33,6 @@ public final class CheckedKeys implements AutoCloseable {
   private static final String SERVICE_HEALTH = "/v1/agent/health/service/id/checked";
   private static final int KEYS = 24;
   private static final long PAUSE_NANOS = Duration.ofMillis(150).toNanos();
-
-  /// Includes the retries of gossip and of anti-entropy after the last fault.
-  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private enum Kind {
     NAMED,
@@ -175,7 +173,7 @@ public final class CheckedKeys implements AutoCloseable {
         };
     views.forEach((name, view) ->
         Await.until(
-            TIMEOUT,
+            TimeLimits.HANG,
             () -> view.get().equals(expected.get()),
             () ->
                 "%s of the passing keys sees %s, not %s"

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.node.Client;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Keys with a TTL that one client writes, renews and reads. None may be missing before its TTL has
@@ -64,7 +65,7 @@ final class ExpiringKeys implements AdditionWorkload {
   public void check(Client client, Observations observations) {
     var kv = new Kv(client);
     Await.until(
-        Duration.ofSeconds(30),
+        TimeLimits.HANG,
         () ->
             kv.list(prefix, ReadConsistency.DEFAULT)
                 .done()

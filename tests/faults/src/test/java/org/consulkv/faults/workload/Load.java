@@ -3,7 +3,6 @@ package org.consulkv.faults.workload;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Endpoint;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Concurrent clients that read and write, and record every response.
@@ -30,7 +30,6 @@ public final class Load implements AutoCloseable {
   private static final int LOCKS = 3;
   private static final long RETRY_DELAY_NANOS = 20_000_000;
   private static final int STEPS_PER_WORKLOAD = 10;
-  private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(90);
 
   private final List<? extends Endpoint> targets;
   private final Observations observations = new Observations();
@@ -93,7 +92,7 @@ public final class Load implements AutoCloseable {
   public static Load startWithHistoryOn(
       List<? extends Endpoint> nodes, int clients, long seed, int clockPercent) {
     Await.until(
-        Duration.ofSeconds(60),
+        TimeLimits.HANG,
         () ->
             nodes.getFirst().client().get("/v1/kv-history/none") instanceof Answer.Reply reply
                 && reply.status() == 404,
@@ -158,10 +157,14 @@ public final class Load implements AutoCloseable {
   /// Waits until each workload that this target offers has succeeded through it several times.
   public void awaitEveryWorkloadThrough(Endpoint target) {
     Map<String, AtomicLong> counts = stepsThrough(target);
-    Await.until(
-        PROGRESS_TIMEOUT,
-        () -> counts.values().stream().allMatch(count -> count.get() >= STEPS_PER_WORKLOAD),
-        () -> "every workload succeeds %d times: %s".formatted(STEPS_PER_WORKLOAD, counts));
+    // Each step has the whole limit, so a slow machine passes and a workload that is stuck fails.
+    for (int step = 1; step <= STEPS_PER_WORKLOAD; step++) {
+      int required = step;
+      Await.until(
+          TimeLimits.HANG,
+          () -> counts.values().stream().allMatch(count -> count.get() >= required),
+          () -> "every workload succeeds %d times: %s".formatted(required, counts));
+    }
     System.out.println("successful steps through a client agent: " + counts);
   }
 

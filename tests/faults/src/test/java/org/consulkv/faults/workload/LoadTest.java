@@ -3,18 +3,15 @@ package org.consulkv.faults.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.faults.workload.FaultyFakeServer.Fault;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.FaultTier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
 @FaultTier
 class LoadTest {
   private static final int CLIENTS = 8;
@@ -41,7 +38,7 @@ class LoadTest {
     return () -> {
       try (var server = new FaultyFakeServer(fault);
           Load load = Load.start(server, CLIENTS, seed)) {
-        Await.until(Duration.ofSeconds(60), () -> load.done() > OPERATIONS, () -> "answers");
+        Await.until(TimeLimits.HANG, () -> load.done() > OPERATIONS, () -> "answers");
         load.stop();
         load.check();
       }

@@ -16,6 +16,7 @@ import org.consulkv.faults.kv.Outcome;
 import org.consulkv.faults.kv.Sessions;
 import org.consulkv.faults.node.Answer;
 import org.consulkv.faults.node.Client;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Clients that never retry: every response except the expected one is a failure.
@@ -30,7 +31,6 @@ public final class StrictClients implements AutoCloseable {
   private static final int SERVER_READERS = 2;
   private static final Duration WAIT = Duration.ofSeconds(3);
   private static final Duration SESSION_TTL = Duration.ofSeconds(10);
-  private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(30);
   private static final String FOLDER = "strict/";
 
   private final Client agent;
@@ -216,7 +216,7 @@ public final class StrictClients implements AutoCloseable {
   public void awaitProgress(int requests) {
     long before = done.get();
     Await.until(
-        PROGRESS_TIMEOUT, () -> done.get() > before + requests, () -> requests + " more answers");
+        TimeLimits.HANG, () -> done.get() > before + requests, () -> requests + " more answers");
   }
 
   /// Descriptions of all failures.

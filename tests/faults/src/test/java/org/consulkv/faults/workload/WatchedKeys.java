@@ -1,6 +1,5 @@
 package org.consulkv.faults.workload;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import org.consulkv.faults.kv.Kv;
 import org.consulkv.faults.kv.Kv.ReadConsistency;
 import org.consulkv.faults.kv.Outcome;
 import org.consulkv.faults.node.Endpoint;
+import org.consulkv.faults.node.TimeLimits;
 import org.consulkv.testkit.machine.Await;
 
 /// Keys under several prefixes that some clients write and many watch, through all nodes.
@@ -24,7 +24,6 @@ public final class WatchedKeys implements AutoCloseable {
   private static final int WRITERS = 4;
   private static final List<String> STREAMED =
       List.of("watched/", "watched/", "watched/0/", "watched/1/");
-  private static final Duration NOTIFICATION_TIMEOUT = Duration.ofSeconds(15);
   private static final long RETRY_DELAY_NANOS = 20_000_000;
 
   private final List<? extends Endpoint> targets;
@@ -78,7 +77,7 @@ public final class WatchedKeys implements AutoCloseable {
   /// Waits for this many further writes.
   public void awaitWrites(int count) {
     long before = writes.get();
-    Await.until(Duration.ofSeconds(30), () -> writes.get() > before + count, () -> "writes");
+    Await.until(TimeLimits.HANG, () -> writes.get() > before + count, () -> "writes");
   }
 
   /// Stops the writers and waits until every watcher has seen the last values.
@@ -95,7 +94,7 @@ public final class WatchedKeys implements AutoCloseable {
   private static void awaitLast(
       Kv kv, String kind, String what, Supplier<Map<String, String>> seen) {
     Await.until(
-        NOTIFICATION_TIMEOUT,
+        TimeLimits.HANG,
         () -> seen.get().equals(held(kv, what)),
         () -> "the %s of %s sees %s, not %s".formatted(kind, what, seen.get(), held(kv, what)));
   }

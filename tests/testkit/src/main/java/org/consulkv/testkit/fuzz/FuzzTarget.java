@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /// A decoder of outside input with its oracle. As a unit test it replays the corpus;
-/// `tests/fuzz/run` lets Jazzer call it. See docs/internals/fuzzing.md.
+/// `tests/fuzz/run` lets Jazzer call it. See docs/internals/testing.md.
 ///
 /// Threading: confined to one thread, whose allocations it measures.
 public abstract class FuzzTarget {

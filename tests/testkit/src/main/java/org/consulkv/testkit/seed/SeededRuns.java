@@ -31,7 +31,10 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     }
     SeededTest test = context.getRequiredTestMethod().getAnnotation(SeededTest.class);
     int runs = Integer.getInteger("runs", test.runs());
-    long base = context.getRequiredTestMethod().getName().hashCode() & 0xffff_ffffL;
+    // The long fault tests set an offset, so that each of their runs tries other inputs.
+    long base =
+        (context.getRequiredTestMethod().getName().hashCode() & 0xffff_ffffL)
+            + Long.getLong("seeds.offset", 0);
     boolean sample =
         "sample".equals(System.getProperty("seeds")) && System.getProperty("runs") == null;
     return (sample ? sampleOf(runs) : IntStream.range(0, runs))
