@@ -194,6 +194,8 @@ def names(openapi):
                 yield heading, None
             elif match := re.match(r"\| `([^`=\[]+)", line):
                 yield heading, match[1]
+            elif line.startswith("Accepts "):  # Options that the page explains elsewhere.
+                yield from ((heading, option) for option in re.findall(r"`(-[\w-]+)`", line.split(" except ")[0]))
 
     found = set()
     for path, methods in openapi["paths"].items():
@@ -212,8 +214,8 @@ def names(openapi):
         if heading.startswith("consul ") or heading == "Common options":
             found.add(f"command {heading} {option or ''}".strip())
     for heading, key in rows("configuration.md"):
-        if key and heading.startswith(("`", "Top-level", "Renamed", "Inactive", "Ignored")):
-            found.add(f"key {key}")
+        if heading.startswith("`") or key and heading.startswith(("Top-level", "Renamed", "Inactive", "Ignored")):
+            found.add(f"key {key or heading.strip('`')}")
     found.update(f"metric {name}" for _, name in rows("metrics.md") if name and name.startswith("consul."))
     return found
 

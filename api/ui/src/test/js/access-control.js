@@ -243,7 +243,7 @@ export function accessControlTests() {
     await field(page, "Configuration").fill(config);
     await field(page, "Display name").fill("Pipelines");
     await agent.put("acl/auth-method/ci", { ...(await agent.json("acl/auth-method/ci")), Description: "theirs" });
-    await see(page, "Somebody else changed this auth method");
+    await see(page, "Someone else changed this auth method");
     await press(page, "Save");
     await page.getByRole("button", { name: "Save", disabled: true }).waitFor();
     const { DisplayName, Description } = await agent.json("acl/auth-method/ci");

@@ -39,7 +39,7 @@ export function historyTests() {
     await see(page.locator("ins mark"), "two");
     await see(page.locator("del mark"), "one");
     await versions(page).nth(2).click();
-    await see(page, "Only the line ends differ");
+    await see(page, "Only the line endings differ");
   });
 
   browserTest("follows the changes of a folder, and rolls back only what the preview shows", async (page, test) => {

@@ -101,7 +101,7 @@ export function identityTests() {
     await press(page, "Edit guest → portal");
     await putIntention(agent, "guest", "portal", { Action: "deny" });
     await submit(page, "Save");
-    await see(page, "Somebody has changed");
+    await see(page, "Someone has changed");
     await press(page, "Cancel");
     assert.equal((await stored("guest", "portal")).Action, "deny");
   });

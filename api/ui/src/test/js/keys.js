@@ -56,7 +56,7 @@ export function keyTests() {
     await see(page, "three");
     await field(page, "Value").fill("my\ntext");
     await agent.put(`kv/shared?flags=${MAX_FLAGS}`, "two\r\nthree\r\nfour");
-    await see(page, "Somebody else changed this key");
+    await see(page, "Someone else changed this key");
     assert.deepEqual(await page.locator("del, ins").allInnerTexts(), ["− one", "+ four"]);
     assert.ok(await button(page, "Save").isDisabled());
     await press(page, "Overwrite with mine");
@@ -264,7 +264,7 @@ export function keyTests() {
     await visit(page, "kv/odd/");
     await follow(page, '"name "');
     await field(page, "Value").fill("edited");
-    await see(page, "all line ends of this value to CRLF");
+    await see(page, "all line endings of this value to CRLF");
     await press(page, "Discard");
     await press(page, "Rename");
     await submit(page, "Rename", { "New path": "odd/below/" });

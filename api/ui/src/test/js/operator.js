@@ -53,7 +53,7 @@ export function operatorTests() {
     Object.assign(state.Servers[state.Leader], { Healthy: false, Condition });
     await answer(page, test, "operator/autopilot/state", state);
     await visit(page, "servers");
-    await see(page, "server-1 is sick: hung-disk (for 3s). Next step: check the volume.");
+    await see(page, "server-1 is degraded: hung-disk (for 3s). Next step: check the volume.");
     await see(row(page, "server-1"), "stalled");
   });
 
@@ -124,11 +124,11 @@ export function operatorTests() {
     });
   });
 
-  browserTest("warns of old servers and unsupported agents of Consul", async (page, test) => {
+  browserTest("warns of old servers and unsupported Consul agents", async (page, test) => {
     const Unsupported = [{ Node: "edge-1", Reason: "mesh gateways are not supported" }];
     await answer(page, test, "operator/consul-clients", { Conflicts: ["old-1"], Unsupported });
     await visit(page, "servers");
-    await see(page, "Servers of Consul run in the pool: old-1.");
+    await see(page, "Consul servers run in the pool: old-1.");
     await see(page, "edge-1 (mesh gateways are not supported)");
   });
 

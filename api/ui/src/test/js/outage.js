@@ -78,7 +78,7 @@ export function outageTests() {
     doomed.forEach((server) => server.stop());
     await see(page, /data is stale: it is \d+ s old/);
     await see(page, "Unreachable servers: server-2, server-3.");
-    await until("the survivor's log", () => /majority of the servers is lost.*server-2,server-3/.test(survivor.log));
+    await until("the survivor's log", () => /quorum is lost.*server-2,server-3/.test(survivor.log));
 
     for (const [name, agent] of Object.entries({ server: survivor, client })) {
       const open = async (route, text) => {
@@ -108,7 +108,7 @@ export function outageTests() {
           agent === client && ["agents", "metrics", "load"].includes(route) ? "cannot check your token" : text,
         );
         if (route in STORED) await see(page, /data is stale: it is \d+ \w+ old/);
-        if (route === "overview") await see(field(page, "Faults of the cluster"), "no answer from server-3");
+        if (route === "overview") await see(field(page, "Cluster faults"), "no answer from server-3");
         assert.equal(await page.getByText("No cluster leader").count(), 0, route);
         await shoot(route);
       }
@@ -131,7 +131,7 @@ export function outageTests() {
     await page.goto(`${client.url}/ui/#/dc1/servers`);
     await gone(page, "The cluster has no leader.");
     await see(row(page, "server-3"), "unreachable");
-    await see(field(page, "Faults of the cluster"), "A server has failed");
+    await see(field(page, "Cluster faults"), "A server has failed");
     await picture(page, "outage-over");
   });
 }

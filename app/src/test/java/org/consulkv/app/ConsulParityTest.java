@@ -144,9 +144,9 @@ class ConsulParityTest {
           appears twice  | http | {'Name':'a','Hosts':['a.test']},{'Name':'b','Hosts':['A.test']} |
           neither hosts  | tcp  | {'Name':'db','Hosts':['a.test']} |
           takes no hosts | http | {'Name':'*','Hosts':['a.test']} |
-          is no DNS name | http | {'Name':'a','Hosts':['a.*.test']} |
-          is no DNS name | http | {'Name':'a','Hosts':['a..test']} |
-          is no DNS name | http | {'Name':'a','Hosts':['']} |
+          is not a DNS name | http | {'Name':'a','Hosts':['a.*.test']} |
+          is not a DNS name | http | {'Name':'a','Hosts':['a..test']} |
+          is not a DNS name | http | {'Name':'a','Hosts':['']} |
           turn off TLS   | http | {'Name':'a','Hosts':['*']} | 'Enabled':true
           TLS_AUTO       | http | {'Name':'a'} | 'TLSMinVersion':'1.2'
           not be above   | http | {'Name':'a'} | 'TLSMinVersion':'TLSv1_3','TLSMaxVersion':'TLSv1_2'

@@ -168,7 +168,7 @@ class DoctorOnAgentsTest {
       agent.agent.tokens().set(AgentTokens.Kind.AGENT, "deleted");
       assertThat(doctor(agent, token))
           .contains("[dns-token]", "its token does not exist")
-          .contains("the certificate for calls between agents expires at", "ca.pem expires at")
+          .contains("the RPC certificate expires at", "ca.pem expires at")
           .doesNotContain("NOT EXAMINED", "[no-access-control]", "[no-encryption]");
 
       agent.agent.tokens().set(AgentTokens.Kind.AGENT, SecuredServer.MANAGEMENT);

@@ -72,7 +72,7 @@ class MigrationSafetyTest {
                   "-from=127.0.0.1:" + old.port,
                   "-from-token-file=" + token))
           .startsWith("1 ")
-          .contains("uses access control")
+          .contains("uses ACLs")
           .doesNotContain("Copied");
     }
   }

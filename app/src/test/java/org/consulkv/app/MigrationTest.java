@@ -184,7 +184,7 @@ class MigrationTest {
       assertThat(get(agent.client(), "kv/before?raw")).isEqualTo("kept");
 
       assertThat(documented("new:8500 old.snap", 0, agent.port))
-          .startsWith("0 Taken over")
+          .startsWith("0 Imported by")
           .endsWith("Restored snapshot\n");
 
       for (Map.Entry<String, String> answer : ANSWERS.entrySet()) {
@@ -280,8 +280,8 @@ class MigrationTest {
 
       send(agent.client(), "DELETE", "kv/?recurse", "");
       assertThat(documented("old:8500 back.snap", agent.port, 0))
-          .startsWith("0 Taken over")
-          .doesNotContain("Not taken over");
+          .startsWith("0 Imported by")
+          .doesNotContain("Not imported");
       assertThat(FILLED).map(path -> get(agent.client(), path)).isEqualTo(before);
       assertThat(get(agent.client(), "snapshot?format=etcd")).contains("format must be");
     }

@@ -65,7 +65,7 @@ class SwitchPauseTest {
               "Copied the state",
               "Consul has lost its quorum",
               "Switched")
-          .containsPattern("Agents that have arrived: 1 of 1, \\S+ after the pause began");
+          .containsPattern("Agents that have reconnected: 1 of 1, \\S+ after the pause began");
       assertThat(answers).hasSize(7).allMatch(answer -> answer.startsWith("200 "));
     }
   }

@@ -66,7 +66,7 @@ class SwitchTest {
       String kill = "kill $(cat " + folder + "/$CONSUL_SERVER_NAME.pid)";
       assertThat(migrate("-keep-key", "-stop-command=" + kill))
           .startsWith("0 ")
-          .contains("Switched: pause=", "Agents that have arrived: 3 of 3");
+          .contains("Switched: pause=", "Agents that have reconnected: 3 of 3");
       verify(load, "to consul-kv");
       await(() -> clients.getFirst().get("/v1/catalog/service/consul"), "(?!.*old-).*new-3.*");
 
@@ -100,13 +100,13 @@ class SwitchTest {
         .containsSubsequence("Rehearsed the copy", "The -stop-command failed");
     assertThat(
             ours.getFirst().put("/v1/operator/consul-clients?mode=serving&token=" + NEW_TOKEN, ""))
-        .startsWith("409 servers of HashiCorp Consul are alive");
+        .startsWith("409 Consul servers are alive");
     assertThat(consul("migrate", "switch", "-from=" + leader().api))
         .startsWith("1 ")
         .contains("-from lacks servers: old-");
     assertThat(migrate("-http-addr=" + leader().api))
         .startsWith("1 ")
-        .contains("-http-addr must name a server of consul-kv");
+        .contains("-http-addr must name a consul-kv server");
     assertThat(clients.getFirst().get("/v1/catalog/nodes"))
         .contains("old-1")
         .doesNotContain("new-");

@@ -197,9 +197,8 @@ class TypicalMistakesTest {
   @ValueSource(
       strings = {"members", "catalog services", "catalog nodes", "kv get -keys", "kv export"})
   void saysThatAccessControlHidesResults(String command) {
-    assertThat(run(secured, command)).contains("hides results", "Pass a token with -token");
-    assertThat(run(secured, command + " -token=anonymous"))
-        .contains("hides results that the token");
+    assertThat(run(secured, command)).contains("hide results", "Pass a token with -token");
+    assertThat(run(secured, command + " -token=anonymous")).contains("hide results that the token");
     assertThat(run(secured, command + " -token=root")).doesNotContain("Hint");
   }
 

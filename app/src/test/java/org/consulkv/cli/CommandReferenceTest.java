@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.consulkv.cli.command.ClientFlags;
 import org.consulkv.cli.command.CommandHelp;
 import org.consulkv.cli.command.RequestScope;
@@ -27,6 +28,10 @@ class CommandReferenceTest {
       This page has the same content as `consul -help` and `consul COMMAND -help`.\
       """;
 
+  /// Many commands have these options, so the page explains them once.
+  private static final List<Flag> OUTPUT_OPTIONS =
+      PAGES.flags("acl policy list").sections().getOrDefault(FlagSet.OWN, List.of());
+
   private final List<String> blocks = new ArrayList<>(List.of(HEADER));
 
   @Test
@@ -35,11 +40,13 @@ class CommandReferenceTest {
     table("option", HelpPages.programOptions());
     blocks.add("## Common options");
     blocks.add(
-        "Commands that call an agent accept these options. Each command names those that it"
-            + " lacks.");
+        "Commands that call an agent accept these options, with the exceptions that they list.");
     options(commonOptions());
     blocks.add("They also read these environment variables:");
     table("variable", ClientFlags.otherVariables());
+    blocks.add("## Output options");
+    blocks.add("A command that accepts one of these options names it.");
+    options(OUTPUT_OPTIONS);
     blocks.add("## Exit status");
     table("status", HelpPages.exitStatuses());
     AllCommands.names().skip(1).forEach(this::page);
@@ -53,14 +60,18 @@ class CommandReferenceTest {
       blocks.add((name.contains(" ") ? "###" : "##") + " consul " + name);
       blocks.add(escape(help.summary()) + ".");
     }
-    blocks.add("```text\n" + help.usage() + "\n```");
-    boolean group = !name.isEmpty() && !AllCommands.TABLE.names().contains(name);
-    if (!group) {
-      details(help.details());
-      blocks.add("```sh\n" + String.join("\n", help.examples()) + "\n```");
+    if (!name.isEmpty() && !AllCommands.TABLE.names().contains(name)) {
+      blocks.add(
+          PAGES.subcommands(name).keySet().stream()
+              .map(word -> link(name, word))
+              .collect(joining(", ", "Subcommands: ", ".")));
+      return;
     }
+    blocks.add("```text\n" + help.usage() + "\n```");
+    details(help.details());
+    blocks.add("```sh\n" + String.join("\n", help.examples()) + "\n```");
     subcommands(name);
-    PAGES.flags(name).sections().forEach(this::section);
+    sections(name);
   }
 
   private void details(String details) {
@@ -76,30 +87,68 @@ class CommandReferenceTest {
     List<String> rows = new ArrayList<>();
     PAGES
         .subcommands(name)
-        .forEach((word, summary) -> {
-          String anchor = ("consul " + name).strip().replace(' ', '-') + "-" + word;
-          rows.add(row("[`" + word + "`](#" + anchor + ")", escape(summary)));
-        });
+        .forEach((word, summary) -> rows.add(row(link(name, word), escape(summary))));
     table(rows, "command", "purpose");
   }
 
-  private void section(String heading, List<Flag> flags) {
-    if (heading.equals(FlagSet.COMMON)) {
-      String missing =
-          commonOptions().stream()
-              .map(Flag::name)
-              .filter(name -> flags.stream().noneMatch(flag -> flag.name().equals(name)))
-              .map(name -> code("-" + name))
-              .collect(joining(", "));
-      blocks.add(
-          "Accepts the [common options](#common-options)"
-              + (missing.isEmpty() ? "." : " except " + missing + "."));
-      return;
+  private static String link(String parent, String word) {
+    return "[`" + word + "`](#" + ("consul " + parent).strip().replace(' ', '-') + "-" + word + ")";
+  }
+
+  /// Prints the options of a command. Those that the page explains elsewhere are only named, in a
+  /// line that `tests/releases/recording.py` also reads.
+  private void sections(String name) {
+    String parent = name.replaceFirst(" update$", "");
+    List<Flag> ofCreate =
+        parent.equals(name)
+            ? List.of()
+            : PAGES.flags(parent + " create").sections().getOrDefault(FlagSet.OWN, List.of());
+    List<String> also = new ArrayList<>();
+    List<String> common = new ArrayList<>();
+    PAGES
+        .flags(name)
+        .sections()
+        .forEach((heading, flags) -> {
+          if (heading.equals(FlagSet.COMMON)) {
+            String missing = names(commonOptions().stream().filter(flag -> !isIn(flags, flag)));
+            common.add(
+                "the [common options](#common-options)"
+                    + (missing.isEmpty() ? "" : " except " + missing));
+            return;
+          }
+          if (!heading.equals(FlagSet.OWN)) {
+            blocks.add("### " + heading);
+          }
+          List<Flag> own = flags.stream().filter(flag -> !isIn(OUTPUT_OPTIONS, flag)).toList();
+          options(own.stream().filter(flag -> !isIn(ofCreate, flag)).toList());
+          String inherited = names(own.stream().filter(flag -> isIn(ofCreate, flag)));
+          if (!inherited.isEmpty()) {
+            also.add(inherited + " as in " + link(parent, "create"));
+          }
+          flags.stream()
+              .filter(flag -> !own.contains(flag))
+              .forEach(flag -> also.add("[" + code("-" + flag.name()) + "](#output-options)"));
+        });
+    also.addAll(common);
+    if (!also.isEmpty()) {
+      blocks.add("Accepts " + String.join(", ", also) + ".");
     }
-    if (!heading.equals(FlagSet.OWN)) {
-      blocks.add("### " + heading);
-    }
-    options(flags);
+  }
+
+  private static boolean isIn(List<Flag> flags, Flag flag) {
+    return flags.stream()
+        .anyMatch(
+            other -> other.label().equals(flag.label()) && meaning(other).equals(meaning(flag)));
+  }
+
+  private static String names(Stream<Flag> flags) {
+    return flags.map(flag -> code("-" + flag.name())).collect(joining(", "));
+  }
+
+  private static String meaning(Flag flag) {
+    return escape(flag.description())
+        + (flag.isRepeatable() ? " (repeatable)" : "")
+        + (flag.defaultValue().isEmpty() ? "" : " (default: " + code(flag.defaultValue()) + ")");
   }
 
   private static List<Flag> commonOptions() {
@@ -112,14 +161,13 @@ class CommandReferenceTest {
     boolean variables = flags.stream().anyMatch(flag -> !flag.variable().isEmpty());
     List<String> rows = new ArrayList<>();
     for (Flag flag : flags) {
-      String meaning = escape(flag.description()) + (flag.isRepeatable() ? " (repeatable)" : "");
-      String row = row(code(flag.label()), meaning, code(flag.defaultValue()));
+      String row = row(code(flag.label()), meaning(flag));
       rows.add(variables ? row + " " + code(flag.variable()) + " |" : row);
     }
     if (variables) {
-      table(rows, "option", "meaning", "default", "environment variable");
+      table(rows, "option", "meaning", "environment variable");
     } else {
-      table(rows, "option", "meaning", "default");
+      table(rows, "option", "meaning");
     }
   }
 

@@ -158,7 +158,7 @@ class FailureAdviceTest {
       assertThat(shell.err()).doesNotContain("Hint");
     }
     assertThat(shell.run("catalog", "services")).isZero();
-    assertThat(shell.err()).contains("hides results");
+    assertThat(shell.err()).contains("hide results");
   }
 
   @ParameterizedTest
@@ -191,7 +191,7 @@ class FailureAdviceTest {
     } else {
       String rule =
           corrected.endsWith("[options]")
-              ? "Give everything as options"
+              ? "Pass all values as options"
               : "Options come before arguments";
       assertThat(shell.err())
           .endsWith(rule + ": consul " + corrected + "\n")

@@ -257,8 +257,8 @@ public record AgentConfig(
           && values.has("connect.enabled")
           && !values.flag("connect.enabled")) {
         throw new ConfigException(
-            "'auto_encrypt.allow_tls' with 'consul_clients.enabled' needs the certificate authority"
-                + " for services: remove 'connect.enabled = false'");
+            "'auto_encrypt.allow_tls' with 'consul_clients.enabled' needs the service CA: remove"
+                + " 'connect.enabled = false'");
       }
       // The certificate of a gateway, for *.ingress.consul, would pass as that of a server there.
       if (enabled && node.datacenter().equals("ingress")) {

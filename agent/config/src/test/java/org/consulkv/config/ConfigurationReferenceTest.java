@@ -23,7 +23,7 @@ class ConfigurationReferenceTest {
       -Dsurefire.failIfNoSpecifiedTests=false -Dgenerate=true -->
       # Configuration
 
-      This page lists every key that `consul agent` accepts. An unknown key is an error that names the file and the key.
+      This page lists every configuration key that `consul agent` accepts. An unknown key is an error that names the file and the key.
       Check your files with `consul validate PATH`.
 
       ## Files and flags
@@ -49,8 +49,8 @@ class ConfigurationReferenceTest {
       3. Each `-hcl` fragment.
       4. The other flags. The tables show a key's flag below its name.
 
-      A later source appends to lists, adds to maps and blocks, and replaces all other values. Names of keys ignore case.
-      Environment variables set no keys.
+      A later source appends to lists, adds to maps and blocks, and replaces all other values. Key names are case-insensitive.
+      Keys cannot be set through environment variables.
 
       ## Types
 
@@ -124,16 +124,20 @@ class ConfigurationReferenceTest {
   }
 
   private void table(List<KeyDescription> keys) {
-    header("key", "type", "default", "reload", "meaning");
-    for (KeyDescription key : keys) {
-      if (key.state() != State.ACTIVE) {
-        continue;
-      }
-      if (key.spec().kind() == Kind.BLOCK) {
-        row(name(key), type(key), "", "", key.meaning());
-      } else {
-        row(name(key), type(key), defaultValue(key), key.reload(), key.meaning());
-      }
+    List<KeyDescription> active = keys.stream().filter(key -> key.state() == State.ACTIVE).toList();
+    List<KeyDescription> rows =
+        active.stream().filter(key -> key.spec().kind() != Kind.BLOCK).toList();
+    if (!rows.isEmpty()) {
+      header("key", "type", "default", "reload", "meaning");
+      rows.forEach(
+          key -> row(name(key), type(key), defaultValue(key), key.reload(), key.meaning()));
+    }
+    if (rows.size() < active.size()) {
+      page.append(
+          active.stream()
+              .filter(key -> key.spec().kind() == Kind.BLOCK)
+              .map(key -> "[`" + key.path() + "`](#" + key.path().replace(".", "") + ")")
+              .collect(Collectors.joining(",\n", "\nBlocks: ", ".\n")));
     }
   }
 
@@ -144,7 +148,7 @@ class ConfigurationReferenceTest {
         ## Renamed keys
 
         Each of these keys sets its replacement, and the agent logs a warning. `acl_datacenter` is an error unless
-        `acl.enabled` is set, because it enabled access control in old releases of Consul.
+        `acl.enabled` is set, because it enabled ACLs in old releases of Consul.
         """);
     header("key", "type", "replacement");
     for (KeyDescription key : KEYS) {

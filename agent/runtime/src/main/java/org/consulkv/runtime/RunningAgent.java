@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.KeyManager;
-import org.consulkv.cache.saved.LastKnown;
+import org.consulkv.cache.saved.ViewPersistence;
 import org.consulkv.cache.view.Views;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.ConfigLoader.LoadedConfig;
@@ -77,7 +77,7 @@ public final class RunningAgent implements Agent {
   private final ClusterLoad load;
 
   private final Views views;
-  private final LastKnown lastKnown;
+  private final ViewPersistence viewPersistence;
   private final CompletableFuture<Integer> ended;
   private final ConfigReload configReload;
   private final LeaveSequence leaveSequence;
@@ -131,7 +131,7 @@ public final class RunningAgent implements Agent {
     load = node.startLoad(cluster, dependencies.clock());
     views =
         Views.start(config, dependencies, node.operations(), cluster::size, local.state(), metrics);
-    lastKnown = new LastKnown(config, dependencies, views);
+    viewPersistence = new ViewPersistence(config, dependencies, views);
     configReload = new ConfigReload(loaded.sources(), dependencies.reloaded(), local);
     configReload.add(node::prepare);
     configReload.add(newer -> () -> dependencies.log().setLevel(newer.log().level()));
@@ -218,7 +218,7 @@ public final class RunningAgent implements Agent {
               List.of(removeState, removeAgent));
 
       rollback.add(agent.views::close);
-      rollback.add(agent.lastKnown::close);
+      rollback.add(agent.viewPersistence::close);
       extensions.forEach(extension -> rollback.add(extension::close));
       for (Extension extension : extensions) {
         extension.start(
@@ -346,7 +346,7 @@ public final class RunningAgent implements Agent {
   @Override
   public void declare(List<RemoteOperation<?, ?>> operations) {
     cluster().add(operations);
-    lastKnown.restoreRemaining();
+    viewPersistence.restoreRemaining();
   }
 
   @Override
@@ -486,7 +486,7 @@ public final class RunningAgent implements Agent {
   @Override
   public void close() {
     SERVER_LOG.info("shutting down server");
-    lastKnown.close();
+    viewPersistence.close();
     views.close();
     extensions.reversed().forEach(Extension::close);
     local.close();

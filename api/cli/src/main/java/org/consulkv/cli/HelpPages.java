@@ -111,7 +111,7 @@ final class HelpPages {
 
   private String groupSummary(String name) {
     return switch (name) {
-      case "acl" -> "Manages access control: tokens, policies, roles and logins";
+      case "acl" -> "Manages ACL tokens, policies, roles and auth methods";
 
       case "acl policy" -> "Manages policies, which are named lists of rules";
       case "acl role" -> "Manages roles, which bundle policies and identities";
@@ -120,22 +120,22 @@ final class HelpPages {
       case "catalog" -> "Lists datacenters, nodes and services";
       case "completion" -> "Sets up tab completion for bash and zsh";
 
-      case "connect" -> "Manages certificates for services; proxies are not available";
+      case "connect" -> "Manages service certificates; proxies are not available";
 
-      case "kv" -> "Reads and writes keys, with their TTLs, health and history";
+      case "kv" -> "Reads and writes keys, their TTLs, health checks and history";
 
-      case "operator" -> "Inspects and repairs the group of servers";
+      case "operator" -> "Manages Raft, autopilot and rate limits";
       case "operator autopilot" -> "Controls the automatic promotion and removal of servers";
-      case "operator limit" -> "Limits the rates of tokens";
-      case "operator raft" -> "Shows and changes the members and the leader of the Raft group";
+      case "operator limit" -> "Manages per-token rate limits";
+      case "operator raft" -> "Manages Raft peers and leadership";
       case "operator usage" -> "Shows the size of the catalog";
-      case "secure" -> "Prepares a cluster with access control and encryption";
-      case "services" -> "Adds services to the agent, and removes them";
-      case "snapshot" -> "Backs up and restores the state of the cluster";
-      case "tls" -> "Creates certificate files for agents";
-      case "tls ca" -> "Creates the authority that signs the certificates of agents";
-      case "tls cert" -> "Creates certificates that this authority signs";
-      case "troubleshoot" -> "Finds out why an agent cannot be reached";
+      case "secure" -> "Prepares a cluster with ACLs and encryption";
+      case "services" -> "Registers and deregisters services";
+      case "snapshot" -> "Backs up and restores the cluster state";
+      case "tls" -> "Creates TLS certificates for agents";
+      case "tls ca" -> "Creates the CA that signs agent certificates";
+      case "tls cert" -> "Creates certificates signed by that CA";
+      case "troubleshoot" -> "Diagnoses why an agent is unreachable";
       default -> Objects.requireNonNull(commands.groupSummary(name), name);
     };
   }

@@ -134,7 +134,7 @@ class CliTest {
           kv get -rev=2 k             | A POINT is
           kv cp a b                   | consul kv get -raw
           maint -enable -reason a b   | Put quotes
-          acl policy create p -meta   | Give everything as options
+          acl policy create p -meta   | Pass all values as options
           kv expire k 60s             | -ttl=60s
           kv get app/ --keys-only     | Did you mean -keys?
           kv put k v --expire=5s      | Did you mean -ttl

@@ -196,7 +196,7 @@ class DoctorTest {
               t.server(0).put("Replica", parse("{'BootstrapExpect':3}"));
             }),
         new Case(
-            "critical data-differs servers with another checksum than s1: 1",
+            "critical data-differs servers whose checksum differs from that of s1: 1",
             t -> t.server(0).object("Replica").put("Differing", 1)),
         new Case(
             "critical consul-standby agents without a server: 2",
@@ -218,7 +218,7 @@ class DoctorTest {
               t.peers.getLast().put("Healthy", false);
             }),
         new Case(
-            "warning server-down s3 at a: it does not answer the leader",
+            "warning server-down s3 at a: it does not respond to the leader",
             t -> t.peers.getLast().put("Healthy", false).put("SerfStatus", "failed")),
         new Case(
             "critical port-unreachable from c to s3 at h:8300: timed out",

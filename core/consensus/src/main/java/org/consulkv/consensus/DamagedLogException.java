@@ -12,7 +12,7 @@ public final class DamagedLogException extends IOException {
   private static final String WHAT_TO_DO =
       " Acknowledged writes may be lost, so this node does not start. Restore the data directory,"
           + " or this file, from a backup; or move the data directory away and start with an empty"
-          + " one, to be filled by the other servers or by `consul snapshot restore`.";
+          + " one, to be restored from the other servers or by `consul snapshot restore`.";
 
   private final ServerCondition.Cause kind;
   private final String damage;
@@ -47,7 +47,7 @@ public final class DamagedLogException extends IOException {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The log file %s is damaged: %s; entry %d and later ones cannot be read",
+            "The log file %s is corrupt: %s; entry %d and later ones cannot be read",
             file,
             damage,
             entry + 1));
@@ -74,7 +74,7 @@ public final class DamagedLogException extends IOException {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The file %s is missing or damaged: this server does not know how it voted",
+            "The file %s is missing or corrupt: this server does not know how it voted",
             file));
   }
 
@@ -82,7 +82,7 @@ public final class DamagedLogException extends IOException {
     return new DamagedLogException(
         String.format(
             Locale.ROOT,
-            "The file %s is damaged: this server does not know the members of the cluster",
+            "The file %s is corrupt: this server does not know the members of the cluster",
             file));
   }
 

@@ -274,7 +274,7 @@ final class EarlyElection implements AutoCloseable {
             LOG.atWarn()
                 .addKeyValue("leader", own.leader())
                 .addKeyValue("term", own.term())
-                .log("the leader's process has ended, starting an election");
+                .log("the leader's process has exited, starting an election");
           }
           return stands;
         });

@@ -105,7 +105,7 @@ final class Elections {
 
   private void requireCandidacy() throws IOException {
     if (rpc.eligibility().abstains()) {
-      throw new IOException("this server does not stand for election while it is sick");
+      throw new IOException("this server does not stand for election while it is degraded");
     }
   }
 

@@ -297,7 +297,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
         ? supervisor.scrubber().condition()
         : new ServerCondition(
             Cause.LOST_LOG_END,
-            "the end of the log was damaged, and may have had acknowledged writes");
+            "the end of the log was corrupt, and may have had acknowledged writes");
   }
 
   private ServerCondition withAwaited(ServerCondition condition, Electorate electorate) {
@@ -343,7 +343,7 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
                 failure -> {
                   LOG.atWarn()
                       .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-                      .log("failed to give up leadership, will retry");
+                      .log("failed to step down as leader, will retry");
                   return null;
                 },
                 notifier);
@@ -351,6 +351,6 @@ final class HealthMonitor implements LogHealth, AutoCloseable {
         LOG.atWarn()
             .addKeyValue("detail", handover.reason())
             .addKeyValue("successor", handover.successor().orElse("any"))
-            .log("giving up leadership"));
+            .log("stepping down as leader"));
   }
 }

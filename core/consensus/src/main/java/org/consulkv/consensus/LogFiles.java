@@ -184,7 +184,7 @@ final class LogFiles {
         .addKeyValue("file", end.file())
         .addKeyValue("damage", end.damage())
         .addKeyValue("bytes", Files.size(end.file()) - end.intactBytes())
-        .log("truncated an unfinished or damaged write at the end of the log");
+        .log("truncated an unfinished or corrupt write at the end of the log");
     truncate(end.file(), end.intactBytes());
   }
 

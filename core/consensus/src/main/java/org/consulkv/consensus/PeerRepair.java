@@ -226,7 +226,7 @@ final class PeerRepair {
         .addKeyValue("leader", leader)
         .addKeyValue("index", at.getIndex() + 1)
         .addKeyValue("damaged_files", aside)
-        .log("replaced the damaged files by the state of the leader");
+        .log("replaced the corrupt files with the leader's state");
   }
 
   private void finish() {

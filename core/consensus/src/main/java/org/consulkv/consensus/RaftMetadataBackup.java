@@ -185,7 +185,7 @@ final class RaftMetadataBackup {
       LOG.atWarn()
           .addKeyValue("file", vote)
           .addKeyValue("content", latest)
-          .log("restoring a file that is missing, damaged or outdated");
+          .log("restoring a file that is missing, corrupt or outdated");
       write(vote, latest);
     }
   }
@@ -206,13 +206,13 @@ final class RaftMetadataBackup {
       }
       LOG.atWarn()
           .addKeyValue("file", members)
-          .log("deleting a damaged file, the log has the members");
+          .log("deleting a corrupt file, the log has the members");
       DurableFiles.delete(members);
     } else if (latest.isPresent() && !latest.equals(found)) {
       // Ratis writes older members while it replays the log.
       (found.isPresent() ? LOG.atDebug() : LOG.atWarn())
           .addKeyValue("file", members)
-          .log("restoring a file that is missing, damaged or outdated");
+          .log("restoring a file that is missing, corrupt or outdated");
       DurableFiles.write(members, latest.get()::writeTo);
     }
     if (saved.isEmpty() && found.isPresent() && found.get().getIndex() <= logEnd) {

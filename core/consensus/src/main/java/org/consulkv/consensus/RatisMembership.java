@@ -151,7 +151,7 @@ final class RatisMembership<R> implements LogMembership {
       return transfer(leader, reachable.iterator(), timeout, "no other voter is reachable");
     }
     if (leader.isDegraded(id)) {
-      return refuse(id + " is sick and cannot lead; run consul doctor");
+      return refuse(id + " is degraded and cannot lead; run consul doctor");
     }
     return others.contains(id)
         ? execute(() -> leader.transferLeadership(id, TRANSFER_TIMEOUT))

@@ -140,7 +140,7 @@ final class Scrubber implements AutoCloseable {
       discarding.set(true);
       LOG.atWarn()
           .addKeyValue("error", e.getMessage())
-          .log("failed to delete damaged files after a purge, will retry");
+          .log("failed to delete corrupt files after a purge, will retry");
     }
   }
 
@@ -195,9 +195,9 @@ final class Scrubber implements AutoCloseable {
   /// Takes the next step of a repair. Returns false, and only reports the damage, if the limit of
   /// repairs per day is reached.
   private boolean repair(Finding found, long term) throws IOException {
-    Invariant.check(damagedRounds > 0, "repairing damage that no second round has confirmed");
+    Invariant.check(damagedRounds > 0, "repairing corruption that a second scan has not confirmed");
     if (!repairing) {
-      String detail = "the file " + found.file() + " is damaged: " + found.damage();
+      String detail = "the file " + found.file() + " is corrupt: " + found.damage();
       Optional<String> refusal = directory.quarantine().refusal();
       condition =
           new ServerCondition(

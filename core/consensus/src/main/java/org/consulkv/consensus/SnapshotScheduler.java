@@ -158,7 +158,7 @@ final class SnapshotScheduler<R> {
         LOG.atWarn()
             .addKeyValue("file", snapshot.file())
             .addKeyValue("error", damaged.getMessage())
-            .log("skipped a damaged snapshot, the log has its entries");
+            .log("skipped a corrupt snapshot, the log has its entries");
         files.setAside(snapshot);
       }
     }

@@ -87,7 +87,7 @@ final class StateTransfer {
                 (report, failure) -> failure == null && report.ticketHash().equals(hash(ticket)))
             .join();
     if (!genuine) {
-      throw refusal("the leader has no report of this server's damage");
+      throw refusal("the leader has no report of this server's corruption");
     }
     if (!sending.compareAndSet(false, true)) {
       throw refusal("another server is being repaired");
@@ -111,7 +111,7 @@ final class StateTransfer {
     if (members.getIndex() > state.at().getIndex()) {
       throw refusal("the members of the Raft group are changing");
     }
-    LOG.atInfo().addKeyValue("id", caller).log("sending the state to a damaged server");
+    LOG.atInfo().addKeyValue("id", caller).log("sending the state to a server with corrupt data");
     var out = new DataOutputStream(new BufferedOutputStream(answer));
     out.writeLong(state.at().getTerm());
     out.writeLong(state.at().getIndex());

@@ -87,7 +87,7 @@ class LogDirectoryTest {
     assertThat(LogRecovery.lastEntry(raft)).contains(new LogRecovery.LastEntry(1, 3));
 
     Damage.flip(server, "first");
-    assertThatThrownBy(() -> LogRecovery.lastEntry(raft)).hasMessageContaining("is damaged");
+    assertThatThrownBy(() -> LogRecovery.lastEntry(raft)).hasMessageContaining("is corrupt");
   }
 
   @Test

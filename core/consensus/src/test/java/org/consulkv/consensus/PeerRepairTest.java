@@ -179,7 +179,7 @@ class PeerRepairTest {
                       StateTransfer.METHOD,
                       new ByteArrayInputStream(request.shared()))
                   .readAllBytes())
-          .hasMessageContaining("no report of this server's damage");
+          .hasMessageContaining("no report of this server's corruption");
     }
   }
 

@@ -43,7 +43,7 @@ final class CallMemory {
   /// Reporting progress visits all unsent responses of a connection, so it is not done more often.
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
 
-  private static final String NO_ROOM = "too many long responses are being sent; ask again later";
+  private static final String NO_ROOM = "too many large responses are being sent; try again later";
 
   private final Account account;
   private final Set<Connection> connections = new LinkedHashSet<>();

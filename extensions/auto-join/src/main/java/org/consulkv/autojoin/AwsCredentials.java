@@ -25,7 +25,7 @@ record AwsCredentials(String keyId, String secretKey, String sessionToken) {
     XmlElement credentials =
         XmlElement.parse(text).all("*", "Credentials").stream()
             .findFirst()
-            .orElseThrow(() -> new IOException("the answer of STS has no credentials"));
+            .orElseThrow(() -> new IOException("the STS response has no credentials"));
     return new AwsCredentials(
         credentials.text("AccessKeyId"),
         credentials.text("SecretAccessKey"),

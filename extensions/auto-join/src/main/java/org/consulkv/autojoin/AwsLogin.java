@@ -65,7 +65,7 @@ public final class AwsLogin {
     String[] path = arn.split("/", -1);
     boolean isRole = path.length == 3 && path[0].endsWith(":assumed-role");
     if (!isRole && !path[0].endsWith(":user")) {
-      throw new IOException("the credentials of AWS are neither those of a role nor of a user");
+      throw new IOException("the AWS credentials belong to neither a role nor a user");
     }
     String kind = isRole ? "Role" : "User";
     String name = path[isRole ? 1 : path.length - 1];

@@ -51,7 +51,7 @@ final class ExternalCommand {
               .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       if (result.status() != 0) {
         String reason = result.errors().isEmpty() ? "" : ": " + Excerpts.ends(result.errors(), 300);
-        throw new IOException("the command ended with status " + result.status() + reason);
+        throw new IOException("the command exited with status " + result.status() + reason);
       }
       return result.output();
     } catch (TimeoutException e) {

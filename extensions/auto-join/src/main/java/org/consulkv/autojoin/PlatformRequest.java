@@ -65,7 +65,7 @@ record PlatformRequest(String method, URI uri, Map<String, String> headers, Stri
     try {
       return JsonReader.read(text.getBytes(UTF_8), MAX_JSON_VALUES);
     } catch (JsonDecodeException e) {
-      throw new IOException("the answer is not JSON", e);
+      throw new IOException("the response is not JSON", e);
     }
   }
 
@@ -91,7 +91,7 @@ record PlatformRequest(String method, URI uri, Map<String, String> headers, Stri
     String answer = new String(response.body(), UTF_8);
     if (response.statusCode() / 100 != 2) {
       throw new IOException(
-          target + " answered with status " + response.statusCode() + reason(answer));
+          target + " responded with status " + response.statusCode() + reason(answer));
     }
     return answer;
   }

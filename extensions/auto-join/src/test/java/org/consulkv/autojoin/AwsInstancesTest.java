@@ -105,7 +105,7 @@ class AwsInstancesTest {
   void reportsARefusalWithoutCredentials() {
     assertThatThrownBy(
             () -> addresses("access_key_id=TEMP secret_access_key=wrong session_token=TEMP-token"))
-        .hasMessageMatching("provider=aws: [\\d.:]+ answered with status 401: AuthFailure");
+        .hasMessageMatching("provider=aws: [\\d.:]+ responded with status 401: AuthFailure");
   }
 
   @Test

@@ -23,7 +23,7 @@ class ExternalCommandTest {
   @Test
   void reportsFailuresWithoutTheArguments() {
     assertThatThrownBy(() -> addresses("true hidden; echo 10.0.0.1; echo denied >&2; exit 3"))
-        .hasMessage("exec=: the command ended with status 3: denied");
+        .hasMessage("exec=: the command exited with status 3: denied");
     assertThatThrownBy(() -> addresses("echo key=hidden"))
         .hasMessage("exec=: the command must print only addresses, separated by white space");
     assertThatThrownBy(() -> addresses("true")).hasMessage("exec=: no addresses found");

@@ -77,7 +77,7 @@ class InteropExtensionTest {
       agent.awaitStart();
 
       assertThatThrownBy(writes.getFirst()::join)
-          .hasRootCauseMessage("writes are paused for the switch to the servers of Consul");
+          .hasRootCauseMessage("writes are paused for the switch to the Consul servers");
     }
   }
 

@@ -40,7 +40,7 @@ public final class MeshCommands implements CommandExtension {
         "config",
         "Manages configuration entries, which the servers store",
         "connect ca",
-        "Configures the authority that signs certificates for services",
+        "Configures the CA that signs service certificates",
         "intention",
         "Manages which services may connect to each other");
   }

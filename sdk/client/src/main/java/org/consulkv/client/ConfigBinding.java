@@ -44,7 +44,7 @@ public final class ConfigBinding<T extends Record> implements Supplier<T>, Watch
     return Objects.requireNonNull(value);
   }
 
-  /// Says why the keys that were read last are no valid record; empty if they are.
+  /// Returns why the keys that were read last do not form a valid record; empty if they are.
   public Optional<String> problem() {
     return Optional.ofNullable(problem);
   }

@@ -6,8 +6,8 @@ public enum Consistency {
   DEFAULT,
   /// The leader confirms its leadership for each read. A [Watch] does not start without a leader.
   CONSISTENT,
-  /// Any server answers, also without a leader, and a client agent may give its last known answer.
-  /// A stream treats this as [#DEFAULT].
+  /// Any server answers, also without a leader, and a client agent may serve a stale answer from
+  /// its cache. A stream treats this as [#DEFAULT].
   STALE;
 
   String apply(String target) {

@@ -176,7 +176,7 @@ public final class ConsulClient implements AutoCloseable {
       return this;
     }
 
-    /// Trusts only the authorities in a PEM file, or in the files of a directory.
+    /// Trusts only the CA certificates in a PEM file, or in the files of a directory.
     public Builder caCertificates(Path fileOrDirectory) {
       tls.authorities = fileOrDirectory;
       return this;
@@ -195,15 +195,15 @@ public final class ConsulClient implements AutoCloseable {
       return this;
     }
 
-    /// With false, accepts any certificate. Anybody on the network can then get the token.
+    /// With false, accepts any certificate. Anyone on the network can then intercept the token.
     public Builder tlsVerify(boolean verify) {
       tls.verifies = verify;
       return this;
     }
 
     /// Saves the last result of each watch, configuration binding and load balancer, so that they
-    /// can start while no agent answers. The files contain the values of keys, and only their owner
-    /// can read them. Use a separate directory for each cluster and token.
+    /// can start while no agent is reachable. The files contain the values of keys, and only their
+    /// owner can read them. Use a separate directory for each cluster and token.
     public Builder stateDirectory(Path directory) {
       this.stateDirectory = directory;
       return this;

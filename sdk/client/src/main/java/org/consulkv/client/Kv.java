@@ -79,7 +79,7 @@ public final class Kv {
     return transport.put(path(key) + "?cas=" + modifyIndex, value.getBytes(UTF_8)).json().isTrue();
   }
 
-  /// The former values of keys. Consul does not support this.
+  /// The previous values of keys. Consul does not support this.
   public KvHistory history() {
     return new KvHistory(reads);
   }
@@ -207,8 +207,8 @@ public final class Kv {
   /// values in the record's constructor: after an invalid change, the binding keeps its record, and
   /// the client's error handler is called.
   ///
-  /// @throws IllegalArgumentException if the current keys are no valid record, or a component has
-  ///   an unsupported type
+  /// @throws IllegalArgumentException if the current keys do not form a valid record, or a
+  ///   component has an unsupported type
   public <T extends Record> ConfigBinding<T> configuration(String prefix, Class<T> type) {
     return configuration(ConfigSource.of(prefix), type);
   }

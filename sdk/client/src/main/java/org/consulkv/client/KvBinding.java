@@ -17,7 +17,7 @@ public final class KvBinding {
   /// follows the value, which must be exactly `host:port`.
   public static final String VALUE = "{value}";
 
-  static final String FEATURE = "keys with health";
+  static final String FEATURE = "health-checked keys";
 
   private final List<Map<String, String>> named;
   private final Map<String, Object> own;
@@ -45,7 +45,7 @@ public final class KvBinding {
     return NONE.andCheck(node, id);
   }
 
-  /// A check of the key's own that requests a URL.
+  /// An HTTP check that belongs to the key.
   public static KvBinding http(URI url, Duration interval) {
     return http(url.toString(), interval);
   }
@@ -55,27 +55,28 @@ public final class KvBinding {
     return own(Map.of("HTTP", url, "Interval", format("interval", interval)));
   }
 
-  /// A check of the key's own that connects to `host:port`.
+  /// A TCP check of `host:port` that belongs to the key.
   public static KvBinding tcp(String address, Duration interval) {
     return own(Map.of("TCP", address, "Interval", format("interval", interval)));
   }
 
-  /// A check of the key's own that calls gRPC's health service at `host:port`.
+  /// A gRPC health check of `host:port` that belongs to the key.
   public static KvBinding grpc(String address, Duration interval) {
     return own(Map.of("GRPC", address, "Interval", format("interval", interval)));
   }
 
-  /// A check of the key's own that fails unless it gets a [Kv#heartbeat(String)] this often.
+  /// A TTL check that belongs to the key, and fails unless it gets a [Kv#heartbeat(String)] this
+  /// often.
   public static KvBinding ttl(Duration ttl) {
     return own(Map.of("TTL", format("ttl", ttl)));
   }
 
-  /// Returns this binding with a further check of the agent's node.
+  /// Returns this binding with an additional check of the agent's node.
   public KvBinding andCheck(String id) {
     return andCheck("", id);
   }
 
-  /// Returns this binding with a further check of any node.
+  /// Returns this binding with an additional check of any node.
   public KvBinding andCheck(String node, String id) {
     List<Map<String, String>> more = new ArrayList<>(named);
     more.add(Map.of("Node", node, "CheckID", Transport.requireText("the id", id)));
@@ -95,14 +96,13 @@ public final class KvBinding {
     return new KvBinding(named, changed, deleteAfter, fromServers);
   }
 
-  /// Returns this binding with a time: the key is deleted after it was critical for this long.
+  /// Returns a copy whose key is deleted once it has been critical for this long.
   public KvBinding deleteAfter(Duration time) {
     return new KvBinding(named, own, format("time", time), fromServers);
   }
 
-  /// Returns this binding with the servers as the probers of its own check, which then survives the
-  /// loss of any agent. It needs `node:write` on all servers, and a target that is neither loopback
-  /// nor link-local.
+  /// Returns a copy whose own check runs on the servers, and so survives the loss of any agent. It
+  /// needs `node:write` on all servers, and a target that is neither loopback nor link-local.
   public KvBinding probeFromServers() {
     return new KvBinding(named, own, deleteAfter, true);
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param key the whole key
 /// @param status the worst status of its checks; passing if it has none
 /// @param since when it got this status, if that is known
-/// @param checks those of its checks that the token may read, and the checks of their nodes
+/// @param checks the checks that the token may read, and the checks of their nodes
 public record KvHealth(String key, Status status, Optional<Instant> since, List<Check> checks) {
   /// The status of a key or a check.
   public enum Status {

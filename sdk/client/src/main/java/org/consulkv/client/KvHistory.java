@@ -19,7 +19,7 @@ public final class KvHistory {
   /// One change of a key.
   ///
   /// @param accessorId of the token that made the change; empty if there was none
-  /// @param message that of the sync which made the change; otherwise empty
+  /// @param message the message of the sync that made the change; otherwise empty
   /// @param created whether the key did not exist before
   /// @param entry the result; empty if the key was deleted
   public record Change(

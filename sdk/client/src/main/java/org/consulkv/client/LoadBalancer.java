@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.consulkv.client.ConsulException.Kind;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the healthy instances of a service in turn and by their weights, without a request. A
-/// watch updates them; during an outage, the last known instances remain.
+/// Selects healthy instances of a service by weighted round-robin, without a request. A watch
+/// updates them; during an outage, the last known instances remain.
 ///
 /// Use [#call], or use [#next()] and report the outcome with [#succeeded] or [#failed]. An instance
 /// whose calls fail is ejected for a time, even if its checks still pass.
@@ -149,12 +149,12 @@ public final class LoadBalancer implements Watch {
     return next();
   }
 
-  /// Records that an instance has answered a call.
+  /// Records that an instance has responded to a call.
   public synchronized void succeeded(ServiceInstance instance) {
     selector.record(instance, true);
   }
 
-  /// Records that a call has failed by the fault of an instance.
+  /// Records that an instance has caused a call to fail.
   public synchronized void failed(ServiceInstance instance) {
     selector.record(instance, false);
   }

@@ -197,7 +197,7 @@ public final class Locks {
     /// Acquires a permit if that is possible within the time. With zero it tries once.
     ///
     /// @throws IllegalStateException if the holders use another number of permits, or the prefix
-    ///   has a lock that is no semaphore
+    ///   has a lock that is not a semaphore
     public Optional<FencedLock> tryAcquire(Duration wait) throws InterruptedException {
       return Locks.this.tryAcquire(
           new SemaphoreSession(reads, prefix, permits, settings), prefix, wait);

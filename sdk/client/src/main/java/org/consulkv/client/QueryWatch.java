@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: the result of a stale read is never delivered if its index is lower than that of the
 /// last result, including one from the state directory. Only the leader can say that the index has
 /// gone back, as in a new cluster. An equal index is accepted, because a client agent corrects its
-/// last known answers without changing their index.
+/// stale answers without changing their index.
 ///
 /// Threading: the constructor reads the first result, and the task all others; any thread may read
 /// the state or save it.

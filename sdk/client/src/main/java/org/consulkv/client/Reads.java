@@ -83,7 +83,7 @@ record Reads(
 
   /// Reports that a watch uses stale data for lack of a leader.
   void reportStale(String target) {
-    String message = "no leader answers; using stale data for " + target;
+    String message = "no leader is reachable; using stale data for " + target;
     background.report(new ConsulException(Kind.SERVER_ERROR, message, null));
   }
 }

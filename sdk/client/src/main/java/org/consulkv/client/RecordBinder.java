@@ -35,7 +35,7 @@ final class RecordBinder<T extends Record> {
     this.root = ofRecord(type, Set.of());
   }
 
-  /// Throws an `IllegalArgumentException` if the entries are no valid record.
+  /// Throws an `IllegalArgumentException` if the entries do not form a valid record.
   ///
   /// @param entries those of each folder
   T bind(List<List<KvEntry>> entries) {

@@ -11,7 +11,7 @@ import java.util.Map;
 /// @param host its address; empty in a registration to use that of the agent's node
 /// @param port its port, or the default one of `ports`
 /// @param tags labels by which callers can select instances
-/// @param meta further information for callers
+/// @param meta metadata for callers
 /// @param ports its ports by name; empty if it has only one
 /// @param region the region in which it runs; may be empty
 /// @param zone its zone in the region; may be empty

@@ -55,9 +55,9 @@ public final class Services {
     return reads.watch(target(service, tags), Services::instances, listener);
   }
 
-  /// Reports the healthy instances with all these tags before it returns, and then those that come,
-  /// change or go, from another thread and also across reconnections. Unlike with [#watch], the
-  /// other instances are not sent again. It needs consul-kv 1.1.
+  /// Reports the healthy instances with all these tags before it returns, and then those that are
+  /// added, changed or removed, from another thread and also across reconnections. Unlike with
+  /// [#watch], the other instances are not sent again. It needs consul-kv 1.1.
   public Watch stream(String service, Consumer<? super ServiceChanges> listener, String... tags) {
     return ChangeStream.ofInstances(reads, target(service, tags)).start(listener);
   }

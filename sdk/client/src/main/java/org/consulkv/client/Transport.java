@@ -169,15 +169,15 @@ final class Transport implements AutoCloseable {
     /// key openly.
     String hiddenNote() {
       if (header("X-Consul-Results-Filtered-By-ACLs").equals("true")) {
-        return "; access control hid data that the token may not read";
+        return "; ACLs hid data that the token may not read";
       }
       boolean isList =
           hasParameter("recurse|keys") || raw.request().uri().getRawPath().contains("/v1/health/");
       return isList
               && raw.request().headers().firstValue("X-Consul-Token").isEmpty()
               && header("X-Consul-Default-ACL-Policy").equals("deny")
-          ? "; access control may hide data, because the client has no token: set CONSUL_HTTP_TOKEN"
-              + " or CONSUL_HTTP_TOKEN_FILE"
+          ? "; ACLs may hide data, because the client has no token: set CONSUL_HTTP_TOKEN or"
+                + " CONSUL_HTTP_TOKEN_FILE"
           : "";
     }
 

@@ -12,7 +12,7 @@ import org.consulkv.client.Services;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves `consul-kv:///service?tag=a&tag=b` to the healthy instances with all these tags, and
-/// pushes each change to the channel. Calls go to the instances in turn.
+/// pushes each change to the channel. Calls are balanced round-robin.
 ///
 /// The resolver selects that policy through a service config. For a channel to use its own
 /// `defaultServiceConfig` instead, call `disableServiceConfigLookUp()` on its builder.

@@ -101,7 +101,7 @@ final class AgentProcess implements UnaryOperator<String> {
           System.err.println(line);
         }
       }
-      outputEnded.completeExceptionally(new IOException("the process has ended; see its output"));
+      outputEnded.completeExceptionally(new IOException("the process has exited; see its output"));
     } catch (IOException e) {
       outputEnded.completeExceptionally(e);
     }

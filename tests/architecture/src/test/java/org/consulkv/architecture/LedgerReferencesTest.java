@@ -30,7 +30,7 @@ class LedgerReferencesTest {
     List<String> active =
         lines("docs/reference/configuration.md").stream()
             .takeWhile(line -> !line.equals("## Renamed keys"))
-            .map(line -> line.replaceAll("^\\| (`[^`]+`).*", "$1"))
+            .map(line -> line.replaceAll("^(?:\\||#+) (`[^`]+`).*", "$1"))
             .toList();
 
     assertThat(

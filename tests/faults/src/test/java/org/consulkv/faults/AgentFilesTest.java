@@ -59,7 +59,7 @@ class AgentFilesTest {
           .hasSize(5)
           .allSatisfy(file ->
               assertThat(node.log())
-                  .containsPattern("restoring a damaged file.* file=" + Pattern.quote(file + " ")));
+                  .containsPattern("restoring a corrupt file.* file=" + Pattern.quote(file + " ")));
       Files.delete(filler);
       node.awaitServing();
       Replicas.assertAgree(cluster.nodes());

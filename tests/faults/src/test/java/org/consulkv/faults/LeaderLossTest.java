@@ -75,7 +75,7 @@ class LeaderLossTest {
       WriteAvailability.untilAllTakeWrites(List.of(agent));
 
       assertThat(cluster.others(leader))
-          .filteredOn(node -> node.log().contains("the leader's process has ended"))
+          .filteredOn(node -> node.log().contains("the leader's process has exited"))
           .hasSize(1);
     }
   }

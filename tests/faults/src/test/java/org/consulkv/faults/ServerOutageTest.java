@@ -128,7 +128,7 @@ class ServerOutageTest {
         haproxy.destroyForcibly().waitFor();
       }
       assertThat(failures).as("of %s lookups and %s requests", lookups, requests).isEmpty();
-      assertThat(agent.log()).contains("serving last known answers");
+      assertThat(agent.log()).contains("serving stale answers");
       System.out.println(
           "outage: " + lookups + " lookups and " + requests + " requests, none failed");
     }

@@ -34,7 +34,7 @@ final class SavedViews {
   /// A view that does not change must not grow old in the file while servers confirm it.
   private static final Duration REFRESH = Duration.ofMinutes(10);
 
-  private final LastKnownFile file;
+  private final SavedViewsFile file;
   private final String datacenter;
   private final String nodeId;
   private final List<Bytes> keyPrefixes;
@@ -53,7 +53,11 @@ final class SavedViews {
   private boolean outdated;
 
   SavedViews(
-      LastKnownFile file, String datacenter, String nodeId, List<String> keyPrefixes, Views views) {
+      SavedViewsFile file,
+      String datacenter,
+      String nodeId,
+      List<String> keyPrefixes,
+      Views views) {
     this.views = views;
     clock = views.context().clock();
     savedNanos = clock.nanos();
@@ -111,7 +115,7 @@ final class SavedViews {
     LOG.atWarn()
         .addKeyValue("file", file.path())
         .addKeyValue("error", reason)
-        .log("ignoring the saved last known answers");
+        .log("ignoring the saved stale answers");
   }
 
   private boolean maySave(Subject<?> subject) {

@@ -44,7 +44,7 @@ public record CachePolicy(Duration maxAge, Duration maxAuthorizedAge, Duration t
         && age.compareTo(tokenTtl) <= 0;
   }
 
-  /// Whether a reader accepts a last known view of this age, if the down policy permits it.
+  /// Whether a reader accepts a stale view of this age, if the down policy permits it.
   boolean acceptsInOutage(Demand demand, Duration age) {
     return demand.level() != Level.LINEARIZABLE
         && age.compareTo(demand.maxAgeInOutage()) <= 0

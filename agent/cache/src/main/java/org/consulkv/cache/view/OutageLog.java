@@ -5,7 +5,7 @@ import org.consulkv.telemetry.metrics.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts last known answers, and logs when the agent begins and ends to give them.
+/// Counts stale answers, and logs when the agent starts and stops serving them.
 ///
 /// Threading: thread-safe.
 public final class OutageLog {
@@ -22,18 +22,18 @@ public final class OutageLog {
   void served() {
     counter.add(1);
     if (answers.getAndIncrement() == 0) {
-      LOG.warn("no server answers; serving last known answers");
+      LOG.warn("no server is reachable; serving stale answers");
     }
   }
 
-  /// Logs the end if there was no last known answer since the previous call.
+  /// Logs the end if there was no stale answer since the previous call.
   public synchronized void checkEnd(boolean serversInReach) {
     long count = answers.get();
     if (count > 0
         && count == answersAtLastCheck
         && serversInReach
         && answers.compareAndSet(count, 0)) {
-      LOG.atInfo().addKeyValue("answers", count).log("stopped serving last known answers");
+      LOG.atInfo().addKeyValue("answers", count).log("stopped serving stale answers");
     }
     answersAtLastCheck = answers.get();
   }

@@ -93,7 +93,7 @@ final class Subscription<E> {
   private volatile Provenance known = Provenance.NONE;
 
   /// The provenance of the copy that was last invalidated. While the current copy has this
-  /// provenance, it is not served as the last known view.
+  /// provenance, it is not served as the stale view.
   private volatile @Nullable Provenance unconfirmed;
 
   private volatile String token = "";

@@ -16,7 +16,7 @@ public record ViewAnswer<T>(
     LEADER,
     /// A server is in contact with the agent, but may be behind the leader.
     SERVER,
-    /// No server has answered: the view is the last known one.
+    /// No server has answered: the view is a stale one.
     LAST_KNOWN
   }
 

@@ -59,9 +59,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - From memory, if the view is recent enough: a blocking query to a server keeps it current, or
 ///   it is a result that cannot be watched and is within the reader's maximum age.
-/// - With the last known view (serve-stale), if no server is reachable or a call is overdue.
+/// - With the stale view (serve-stale), if no server is reachable or a call is overdue.
 /// - After a call to a server, or to the leader for a linearizable read. If that call finds an
-///   outage or times out, the last known view is the fallback.
+///   outage or times out, the stale view is the fallback.
 /// - With a [NoViewException]. The caller can then forward the request, so the cache needs no
 ///   second implementation of errors and retries.
 ///
@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
 /// - A reader gets only rows that a server sent for its own token, because the token's hash is part
 ///   of the key. The agent never filters one token's view for another.
 /// - A linearizable read is answered only after a call that started after its arrival. It never
-///   gets the last known view.
+///   gets the stale view.
 /// - Every answer without a call passes [CachePolicy] and a check of the token's expiry.
 /// - A view that [Invalidation] has found outdated answers no new reader until a server has
 ///   answered for it again.
@@ -80,8 +80,8 @@ import org.jspecify.annotations.Nullable;
 /// first and then tested against the known state, so it cannot miss a concurrent invalidation.
 ///
 /// [Subscription] fetches and watches one view. [LocalOverlay] applies the results of this node's
-/// checks while the catalog cannot. [ViewMemory] bounds the memory, and `LastKnown` saves the views
-/// in a file.
+/// checks while the catalog cannot. [ViewMemory] bounds the memory, and `ViewPersistence` saves the
+/// views in a file.
 ///
 /// Threading: thread-safe. Futures complete on threads that must not be blocked.
 public final class Views implements AutoCloseable {
@@ -300,7 +300,7 @@ public final class Views implements AutoCloseable {
         return CompletableFuture.completedFuture(last.get());
       }
       if (demand.level() == Level.LINEARIZABLE) { // its forwarded request tries the servers
-        return CompletableFuture.failedFuture(NoViewException.outage("no server is in reach"));
+        return CompletableFuture.failedFuture(NoViewException.outage("no server is reachable"));
       }
     }
     if (subscription.isRefused()) {
@@ -411,7 +411,8 @@ public final class Views implements AutoCloseable {
     if (!policy.authorizes(copy.age(nowNanos))) {
       throw new ApiException(
           ErrorKind.FORBIDDEN,
-          Denial.PHRASE + ": acl.down_policy forbids this cached response while no server answers");
+          Denial.PHRASE
+              + ": acl.down_policy forbids this cached response while no server is reachable");
     }
     Invariant.check(demand.level() != Level.LINEARIZABLE, "stale view for a linearizable read");
     outages.served();
@@ -436,7 +437,7 @@ public final class Views implements AutoCloseable {
         });
   }
 
-  /// Adds a view from before a restart as a last known one, unless the agent has it already.
+  /// Adds a view from before a restart as a stale one, unless the agent has it already.
   ///
   /// @param elapsed the time since it was saved
   /// @return false if its operation is not declared yet

@@ -65,7 +65,7 @@ class SavedViewsTest {
     final SavedViews saved;
 
     Run(String nodeId, String... prefixes) {
-      saved = new SavedViews(new LastKnownFile(folder), "dc1", nodeId, List.of(prefixes), views);
+      saved = new SavedViews(new SavedViewsFile(folder), "dc1", nodeId, List.of(prefixes), views);
       saved.restore();
     }
 

@@ -42,8 +42,9 @@ public final class LostStateCheck {
               + directory.raft()
               + "\" is missing; it would start with an empty store. Check that its volume is"
               + " mounted. If the log is lost, stop using this data directory: move it away, and"
-              + " the other servers fill an empty one. Restore it from a backup only if this is"
-              + " the only server; in a cluster, an older copy can lose acknowledged writes.");
+              + " the server recovers its data from the other servers. Restore it from a backup"
+              + " only if this is the only server; in a cluster, an older copy can lose"
+              + " acknowledged writes.");
     }
   }
 }

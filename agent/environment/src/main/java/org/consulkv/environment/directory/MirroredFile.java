@@ -148,7 +148,7 @@ public final class MirroredFile {
             .addKeyValue("copy", copy)
             .addKeyValue("error", damage)
             .log(
-                "restoring a damaged file from its copy; if you changed it, delete the copy"
+                "restoring a corrupt file from its copy; if you changed it, delete the copy"
                     + " first"));
     tryStore(file, saved);
     return saved;
@@ -169,7 +169,7 @@ public final class MirroredFile {
           LOG.atWarn()
               .addKeyValue("file", copy)
               .setCause(e)
-              .log("ignoring a damaged copy of a file"));
+              .log("ignoring a corrupt copy of a file"));
       return Optional.empty();
     }
   }

@@ -134,8 +134,8 @@ final class MemberEventPublisher {
           .addKeyValue("address", member.address())
           .addKeyValue("pool", inWan ? "WAN" : "LAN")
           .log(
-              "ignoring a server of HashiCorp Consul, which uses another protocol; check the"
-                  + " addresses to join, unless you migrate from it");
+              "ignoring a Consul server, which uses another protocol; check the addresses to join,"
+                  + " unless you migrate from it");
     }
 
     void agentOfRelease1(org.consulkv.membership.Member member) {

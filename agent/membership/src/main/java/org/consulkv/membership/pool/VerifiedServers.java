@@ -310,7 +310,7 @@ public final class VerifiedServers implements ServerDirectory, AddressBook, Auto
             .addKeyValue("node", claim.get().name())
             .addKeyValue("address", AddressFormat.hostPort(claim.get().address()))
             .log(
-                "ignoring a member that does not answer as a server; check its server port and its"
+                "ignoring a member that does not respond as a server; check its server port and its"
                     + " certificate");
       }
     }

@@ -96,7 +96,7 @@ public final class FormerNames implements AutoCloseable {
                       .addKeyValue("node", former)
                       .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
                       .log(
-                          "failed to take over the checks of keys from the former name, will"
+                          "failed to take over key health checks from the previous node name, will"
                               + " retry");
                 }
                 return failures < FAILURES_BEFORE_WARNING
@@ -121,7 +121,7 @@ public final class FormerNames implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("file", path)
           .addKeyValue("error", e.getMessage())
-          .log("failed to read the former names of the node");
+          .log("failed to read the previous node names");
       return List.of();
     }
   }

@@ -138,7 +138,7 @@ public final class KeyCheckRunner implements AutoCloseable {
       LOG.atWarn()
           .addKeyValue("running", running.size())
           .log(
-              "no memory for further checks of keys; remove some, or give the agent a larger heap");
+              "no memory for more key health checks; remove some, or give the agent a larger heap");
       overflowed = true;
     }
     if (refused.size() < 4 * memory.limitBytes() / CHECK_BYTES && refused.add(check.id())) {

@@ -142,7 +142,7 @@ final class ResultQueue implements AutoCloseable {
       if (!failing && !unsent.isEmpty()) {
         LOG.atWarn()
             .addKeyValue("error", AsyncErrors.cause(failure).getMessage())
-            .log("failed to report the results of checks of keys, will retry");
+            .log("failed to report key health check results, will retry");
       }
     }
     failing = failure != null;

@@ -68,6 +68,6 @@ final class CatalogAliasWatch {
     LOG.atWarn()
         .addKeyValue("node", node)
         .addKeyValue("error", cause.getMessage())
-        .log("failed to read the checks of an alias check's target, will retry");
+        .log("failed to read the target of an alias check, will retry");
   }
 }

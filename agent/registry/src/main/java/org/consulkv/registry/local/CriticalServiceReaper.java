@@ -100,7 +100,7 @@ public final class CriticalServiceReaper implements AutoCloseable {
     if (!held.services().isEmpty()) {
       LOG.atInfo()
           .addKeyValue("services", String.join(",", held.services()))
-          .log("keeping critical services, because the leader holds back their deregistration");
+          .log("keeping critical services, because the leader has suspended their deregistration");
     }
     Set<String> heldTooLong = state.servicesToDeregister(held.maxHold()).keySet();
     state

@@ -101,7 +101,7 @@ public final class MaintenanceRelay implements Maintenance.Agents {
         } catch (CompletionException | ApiException e) {
           LOG.atWarn()
               .addKeyValue("error", AsyncErrors.cause(e).getMessage())
-              .log("failed to fetch or confirm a change of maintenance mode");
+              .log("failed to fetch or confirm a maintenance mode change");
         } finally {
           fetches.release();
         }

@@ -45,7 +45,7 @@ final class Tickets {
         return CompletableFuture.failedFuture(
             new ApiException(
                 ErrorKind.OVERLOADED,
-                "Too many changes of maintenance mode wait for their agents; try again later"));
+                "Too many maintenance mode changes are pending; try again later"));
       }
       open.put(ticket, new Open(change, result, false));
     }

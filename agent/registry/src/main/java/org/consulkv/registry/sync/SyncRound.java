@@ -105,7 +105,7 @@ final class SyncRound {
       }
     } else if (denied) {
       markSynced(step);
-      warning(step, error).log("sync blocked by access control");
+      warning(step, error).log("sync blocked by ACLs");
     } else {
       warning(step, error).log("sync failed");
     }

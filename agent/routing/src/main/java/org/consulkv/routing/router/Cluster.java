@@ -292,7 +292,8 @@ public final class Cluster {
             new OperationCall(
                 options, operation, isForwarded, call.origin().isServer(), call.origin().fence()));
     if (request.length() > declared.maxRequestBytes) {
-      throw new ApiException(ErrorKind.TOO_LARGE, "the request is too long for a call to a server");
+      throw new ApiException(
+          ErrorKind.TOO_LARGE, "the request is too large for an RPC to a server");
     }
     boolean isQuery = call.operation().isQuery();
     // An action may wait for another datacenter.

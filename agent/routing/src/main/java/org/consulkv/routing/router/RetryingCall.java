@@ -96,7 +96,8 @@ abstract class RetryingCall<T> {
         } else {
           fail(
               ErrorKind.UNKNOWN_OUTCOME,
-              "rpc error: the answer was lost, the change may have been made: " + text(rpcFailure),
+              "rpc error: the response was lost, the change may have been made: "
+                  + text(rpcFailure),
               rpcFailure);
         }
       }

@@ -103,7 +103,7 @@ final class RpcCertificates {
         roots.add(Issuer.pem(root));
       }
     } catch (GeneralSecurityException e) {
-      throw new AgentException("Failed to encode the authorities of tls.internal_rpc: " + e, e);
+      throw new AgentException("Failed to encode the CA certificates of tls.internal_rpc: " + e, e);
     }
     return roots;
   }

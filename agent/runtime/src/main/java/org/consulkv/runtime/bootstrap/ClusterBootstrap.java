@@ -194,7 +194,7 @@ public final class ClusterBootstrap implements AutoCloseable {
           for (int i = 0; i < others.size(); i++) {
             Optional<ServerReport> report = reports.get(i).join();
             if (report.isEmpty()) { // a starting server listens before it answers
-              logProgress("waiting for a server to answer", "server", others.get(i).name());
+              logProgress("waiting for a server to respond", "server", others.get(i).name());
               retrySoon();
               return CompletableFuture.completedFuture(null);
             }

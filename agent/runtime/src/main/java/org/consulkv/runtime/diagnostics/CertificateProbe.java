@@ -28,9 +28,7 @@ public record CertificateProbe(
   List<Certificate> list(AgentConfig config) {
     List<Certificate> all = new ArrayList<>();
     boolean issued = config.rpcTls().autoEncrypt().forRpc();
-    calls
-        .get()
-        .ifPresent(end -> all.add(loaded("certificate for calls between agents", end, issued)));
+    calls.get().ifPresent(end -> all.add(loaded("RPC certificate", end, issued)));
     others.get().stream()
         .filter(it -> !it.renewed())
         .forEach(

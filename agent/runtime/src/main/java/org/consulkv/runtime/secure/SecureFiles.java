@@ -90,7 +90,7 @@ record SecureFiles(Path directory) {
       Optional<String> intact = MirroredFile.secret(path(name)).loggingOn(logging).repair();
       // TLS reads these files by their names, so a repair only in memory is not enough.
       if (intact.isPresent() && !contains(name, intact.get())) {
-        throw new IOException(path(name) + " is damaged, and cannot be rewritten from its copy");
+        throw new IOException(path(name) + " is corrupt, and cannot be restored from its copy");
       }
     }
   }

@@ -221,7 +221,7 @@ public final class SecureMode {
     }
     SecureFiles files = SecureFiles.in(config.process().dataDir().orElseThrow());
     String summary =
-        "==> Access control, TLS and gossip encryption are enabled. The secrets are in "
+        "==> ACLs, TLS and gossip encryption are enabled. The secrets are in "
             + files.directory()
             + "\n"
             + (config.acl().tokens().dns().isEmpty() && !config.addresses().dns().isEmpty()

@@ -55,11 +55,11 @@ final class ConditionLog {
           .addKeyValue("awaited", String.join(",", report.awaited()))
           .log("this server may have lost acknowledged writes, waiting for other voters");
     } else if (now.state() == ServerCondition.State.DAMAGED) {
-      line(Level.ERROR, report).log("this server is damaged and does not serve its data");
+      line(Level.ERROR, report).log("this server has corrupt data and does not serve it");
     } else if (now.state() == ServerCondition.State.REPAIRING) {
-      line(Level.WARN, report).log("this server is repairing damaged data");
+      line(Level.WARN, report).log("this server is repairing corrupt data");
     } else {
-      line(Level.WARN, report).log("this server is sick");
+      line(Level.WARN, report).log("this server is degraded");
     }
   }
 

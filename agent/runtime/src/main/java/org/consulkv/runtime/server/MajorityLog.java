@@ -76,7 +76,7 @@ final class MajorityLog {
           .addKeyValue("needed", voters / 2 + 1)
           .addKeyValue(
               "advice", "start the missing servers or repair the network; run consul doctor")
-          .log("the majority of the servers is lost, so the cluster accepts no writes");
+          .log("quorum is lost, so the cluster accepts no writes");
     }
   }
 }

@@ -47,7 +47,7 @@ class ClusterBootstrapTest {
       servers.time.advance(SOON);
       assertThat(logged.list)
           .extracting(event -> event.getFormattedMessage() + event.getKeyValuePairs())
-          .contains("waiting for a server to answer[server=\"c\"]")
+          .contains("waiting for a server to respond[server=\"c\"]")
           .noneMatch(message -> message.contains("Exception"));
 
       servers.starting.clear();

@@ -45,7 +45,7 @@ class ConditionLogTest {
 
     assertThat(logged.list)
         .extracting(ILoggingEvent::getMessage)
-        .containsExactly("this server is sick", "this server is healthy again");
+        .containsExactly("this server is degraded", "this server is healthy again");
     assertThat(logged.list.getFirst().getKeyValuePairs().toString()).contains("hung-disk", "2s");
   }
 

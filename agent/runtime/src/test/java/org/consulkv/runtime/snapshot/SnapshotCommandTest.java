@@ -39,7 +39,7 @@ class SnapshotCommandTest {
   void reportsStandardErrorButNeitherArgumentsNorStandardOutput() {
     assertThatThrownBy(
             () -> shell(MINUTE, "cat; printf 'access\\ndenied\\n' >&2; exit 3").run(file))
-        .hasMessage("the command ended with status 3: access denied");
+        .hasMessage("the command exited with status 3: access denied");
   }
 
   @Test

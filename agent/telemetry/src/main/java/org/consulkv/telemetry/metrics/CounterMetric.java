@@ -8,23 +8,23 @@ public enum CounterMetric implements Metric {
   ACL_BLOCKED_CHECK_DEREGISTRATION(
       "acl.blocked.check.deregistration",
       "changes",
-      "Removals of this agent's checks from the catalog that its token did not permit."),
+      "Check deregistrations by this agent that ACLs blocked."),
   ACL_BLOCKED_CHECK_REGISTRATION(
       "acl.blocked.check.registration",
       "changes",
-      "Writes of this agent's checks to the catalog that their token did not permit."),
+      "Check registrations by this agent that ACLs blocked."),
   ACL_BLOCKED_NODE_REGISTRATION(
       "acl.blocked.node.registration",
       "changes",
-      "Writes of this agent's node to the catalog that its token did not permit."),
+      "Node registrations by this agent that ACLs blocked."),
   ACL_BLOCKED_SERVICE_DEREGISTRATION(
       "acl.blocked.service.deregistration",
       "changes",
-      "Removals of this agent's services from the catalog that its token did not permit."),
+      "Service deregistrations by this agent that ACLs blocked."),
   ACL_BLOCKED_SERVICE_REGISTRATION(
       "acl.blocked.service.registration",
       "changes",
-      "Writes of this agent's services to the catalog that their token did not permit."),
+      "Service registrations by this agent that ACLs blocked."),
   ACL_TOKEN_CACHE_MISS(
       "acl.token.cache_miss",
       "tokens",
@@ -32,7 +32,7 @@ public enum CounterMetric implements Metric {
   AGENT_TASK_FAILED(
       "agent.task.failed",
       "failures",
-      "Failed rounds of background tasks, such as watches and the leader's duties.",
+      "Failed runs of background tasks, such as watches and the leader's duties.",
       "task"),
   API_SLOW_REQUESTS(
       "api.slow_requests",
@@ -44,9 +44,7 @@ public enum CounterMetric implements Metric {
       "Audit events that were lost because the queue was full or the file failed.",
       "sink"),
   CACHE_EVICT_EXPIRED(
-      "cache.evict_expired",
-      "responses",
-      "Responses removed from the agent's cache because they were unread."),
+      "cache.evict_expired", "responses", "Unused responses evicted from the agent cache."),
   CACHE_FETCH_ERROR(
       "cache.fetch_error", "fetches", "Failed attempts to fetch a response for the agent's cache."),
   CACHE_FETCH_SUCCESS("cache.fetch_success", "fetches", "Responses fetched for the agent's cache."),
@@ -84,7 +82,7 @@ public enum CounterMetric implements Metric {
   CLIENT_API_ERROR_CATALOG_SERVICE_NODES(
       "client.api.error.catalog_service_nodes",
       "requests",
-      "Another name of client.rpc.error.catalog_service_nodes.",
+      "Alias of client.rpc.error.catalog_service_nodes.",
       "node"),
   CLIENT_API_SUCCESS_CATALOG_DATACENTERS(Answers.OK, "datacenters", "datacenters"),
   CLIENT_API_SUCCESS_CATALOG_DEREGISTER(Answers.OK, "deregister", "deregister"),
@@ -96,7 +94,7 @@ public enum CounterMetric implements Metric {
   CLIENT_API_SUCCESS_CATALOG_SERVICE_NODES(Answers.OK, "service_nodes", "service/"),
   CLIENT_API_SUCCESS_CATALOG_SERVICES(Answers.OK, "services", "services"),
   CLIENT_RPC(
-      "client.rpc", "calls", "Calls of this client agent to servers, including refused ones."),
+      "client.rpc", "calls", "RPCs from this client agent to servers, including rejected ones."),
   CLIENT_RPC_ERROR_CATALOG_DATACENTERS(Answers.FAILED, "datacenters", "datacenters"),
   CLIENT_RPC_ERROR_CATALOG_DEREGISTER(Answers.FAILED, "deregister", "deregister"),
   CLIENT_RPC_ERROR_CATALOG_GATEWAY_SERVICES(
@@ -110,9 +108,8 @@ public enum CounterMetric implements Metric {
   CLIENT_RPC_EXCEEDED(
       "client.rpc.exceeded",
       "calls",
-      "Calls that this client agent refused because of limits.rpc_rate."),
-  CLIENT_RPC_FAILED(
-      "client.rpc.failed", "calls", "Calls of this client agent to servers that failed."),
+      "RPCs that this client agent rejected because of limits.rpc_rate."),
+  CLIENT_RPC_FAILED("client.rpc.failed", "calls", "Failed RPCs from this client agent to servers."),
   DNS_STALE_QUERIES(
       "dns.stale_queries",
       "questions",
@@ -120,27 +117,23 @@ public enum CounterMetric implements Metric {
   LAST_KNOWN_ANSWERS(
       "last_known.answers",
       "answers",
-      "Last known answers that this client agent gave because no server answered. Not in Consul."),
-  KV_CHECKS_EXPIRED(
-      "kv.checks.expired",
-      "checks",
-      "TTL checks of keys that the leader made critical. Not in Consul."),
+      "Stale answers that this client agent served because no server was reachable. Not in"
+          + " Consul."),
+  KV_CHECKS_EXPIRED("kv.checks.expired", "checks", "Key TTL checks that expired. Not in Consul."),
   KV_CRITICAL_DELETED(
       "kv.critical_deleted",
       "keys",
       "Keys that the leader deleted after their DeleteAfter. Not in Consul."),
   LEAF_RENEWAL_FAILED(
-      "leaf-certs.renewal.failed",
-      "certificates",
-      "Renewals of services' certificates that failed."),
+      "leaf-certs.renewal.failed", "certificates", "Failed renewals of service certificates."),
   LEAF_RENEWAL_RATE_LIMITED(
       "leaf-certs.renewal.failed_rate_limited",
       "requests",
-      "Attempts to renew them that hit the servers' rate limit."),
+      "Certificate renewals that hit the servers' rate limit."),
   LEAF_RENEWAL_SUCCESS(
       "leaf-certs.renewal.success",
       "certificates",
-      "Certificates of services that this agent renewed."),
+      "Service certificates that this agent renewed."),
   MEMBERLIST_DEGRADED_PROBE(
       "memberlist.degraded.probe",
       "probes",
@@ -154,7 +147,7 @@ public enum CounterMetric implements Metric {
   MEMBERLIST_MSG_ALIVE(
       "memberlist.msg.alive",
       "messages",
-      "Gossip messages with news that a member is alive.",
+      "Gossip messages that report a member as alive.",
       "network"),
   MEMBERLIST_MSG_DEAD("memberlist.msg.dead", "members", "Members that failed or left.", "network"),
   MEMBERLIST_MSG_SUSPECT(
@@ -165,10 +158,7 @@ public enum CounterMetric implements Metric {
   MEMBERLIST_TCP_ACCEPT(
       "memberlist.tcp.accept", "messages", "Gossip messages received over TCP.", "network"),
   MEMBERLIST_TCP_CONNECT(
-      "memberlist.tcp.connect",
-      "exchanges",
-      "Exchanges of the member list that this agent started.",
-      "network"),
+      "memberlist.tcp.connect", "exchanges", "Push/pull syncs that this agent started.", "network"),
   MEMBERLIST_TCP_SENT("memberlist.tcp.sent", "bytes", "Gossip sent over TCP.", "network"),
   MEMBERLIST_UDP_RECEIVED(
       "memberlist.udp.received", "bytes", "Gossip received over UDP.", "network"),
@@ -183,18 +173,18 @@ public enum CounterMetric implements Metric {
       "entries",
       "Log entries that the leader replicated to one follower.",
       "peer_id"),
-  RAFT_RESTORE("raft.restore", "snapshots", "Snapshots of operators that this server restored."),
+  RAFT_RESTORE("raft.restore", "snapshots", "User snapshots that this server restored."),
   RAFT_STATE_CANDIDATE(
       "raft.state.candidate", "elections", "Elections in which this server requested votes."),
   RAFT_STATE_FOLLOWER(
-      "raft.state.follower", "changes", "Times that this server started or lost the leadership."),
+      "raft.state.follower", "changes", "Times that this server started up or lost leadership."),
   RAFT_STATE_LEADER("raft.state.leader", "changes", "Times that this server became the leader."),
   RAFT_VERIFY_LEADER(
       "raft.verify_leader",
       "reads",
       "Reads that waited for other servers to confirm that they see the latest data."),
   RPC_ACCEPT_CONN("rpc.accept_conn", "connections", "Connections accepted on the server port."),
-  RPC_CROSS_DC("rpc.cross-dc", "calls", "Calls to other datacenters."),
+  RPC_CROSS_DC("rpc.cross-dc", "calls", "RPCs to other datacenters."),
   RPC_QUERY(
       "rpc.query", "reads", "Reads of the HTTP API that this server executed, blocking or not."),
   RPC_RATE_LIMIT_EXCEEDED(
@@ -208,10 +198,8 @@ public enum CounterMetric implements Metric {
       "rpc.rate_limit.log_dropped",
       "requests",
       "Requests above those rates that were not logged, to limit the log."),
-  RPC_REQUEST(
-      "rpc.request", "calls", "Calls of other agents to this server, without Raft messages."),
-  RPC_REQUEST_ERROR(
-      "rpc.request_error", "calls", "Calls of other agents to this server that failed."),
+  RPC_REQUEST("rpc.request", "calls", "RPCs received, excluding Raft messages."),
+  RPC_REQUEST_ERROR("rpc.request_error", "calls", "Received RPCs that failed."),
   SERF_COORDINATE_REJECTED(
       "serf.coordinate.rejected",
       "coordinates",
@@ -226,7 +214,7 @@ public enum CounterMetric implements Metric {
       "Members that were alive again within a minute of failing.",
       "network"),
   SERF_MEMBER_JOIN("serf.member.join", "members", "Members that joined.", "network"),
-  SERF_MEMBER_LEFT("serf.member.left", "members", "Members that left on purpose.", "network"),
+  SERF_MEMBER_LEFT("serf.member.left", "members", "Members that left gracefully.", "network"),
   SERF_MEMBER_UPDATE("serf.member.update", "members", "Members whose tags changed.", "network"),
   SERF_QUERIES(
       "serf.queries",
@@ -258,9 +246,9 @@ public enum CounterMetric implements Metric {
 
   /// The three counters that Consul has for each endpoint of the catalog.
   private enum Answers {
-    ALL("client.api.catalog_", "Answered requests to /v1/catalog/*."),
-    OK("client.api.success.catalog_", "Answers of /v1/catalog/* with status 200."),
-    FAILED("client.rpc.error.catalog_", "Answers of /v1/catalog/* with status 500 or above.");
+    ALL("client.api.catalog_", "Completed requests to /v1/catalog/*."),
+    OK("client.api.success.catalog_", "Responses of /v1/catalog/* with status 200."),
+    FAILED("client.rpc.error.catalog_", "Responses of /v1/catalog/* with status 500 or above.");
 
     final String prefix;
     final String meaning;

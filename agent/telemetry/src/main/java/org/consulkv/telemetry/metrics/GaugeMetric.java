@@ -8,11 +8,11 @@ public enum GaugeMetric implements Metric {
   AGENT_TLS_CERT_EXPIRY(
       "agent.tls.cert.expiry",
       "seconds",
-      "Time until the certificate for calls between agents expires; absent without one."),
+      "Time until the RPC certificate expires; absent without one."),
   AUTOPILOT_FAILURE_TOLERANCE(
       "autopilot.failure_tolerance",
       "servers",
-      "Voters that can fail without loss of the majority. Followers assume all are healthy."),
+      "Voters that can fail without loss of quorum. Followers assume all are healthy."),
   AUTOPILOT_HEALTHY(
       "autopilot.healthy",
       "0 or 1",
@@ -42,64 +42,64 @@ public enum GaugeMetric implements Metric {
       "services or prefixes",
       "Services and key prefixes whose lookups ignore failing checks. Not in Consul.",
       "kind"),
-  HOST_CPU_IDLE("host.cpu.idle", "%", "Time in which a processor was idle.", "cpu"),
-  HOST_CPU_IOWAIT(
-      "host.cpu.iowait",
-      "%",
-      "Time in which a processor was idle while a disk was awaited.",
-      "cpu"),
-  HOST_CPU_SYSTEM("host.cpu.system", "%", "Time in which a processor ran the kernel.", "cpu"),
-  HOST_CPU_TOTAL("host.cpu.total", "%", "Time in which a processor was busy.", "cpu"),
-  HOST_CPU_USER("host.cpu.user", "%", "Time in which a processor ran programs.", "cpu"),
+  HOST_CPU_IDLE("host.cpu.idle", "%", "Idle CPU time.", "cpu"),
+  HOST_CPU_IOWAIT("host.cpu.iowait", "%", "CPU time spent waiting for I/O.", "cpu"),
+  HOST_CPU_SYSTEM("host.cpu.system", "%", "System CPU time.", "cpu"),
+  HOST_CPU_TOTAL("host.cpu.total", "%", "Busy CPU time.", "cpu"),
+  HOST_CPU_USER("host.cpu.user", "%", "User CPU time.", "cpu"),
   HOST_DISK_AVAILABLE(
       "host.disk.available", "bytes", "Space that the agent can still use.", "path"),
   HOST_DISK_INODES_PERCENT("host.disk.inodes_percent", "%", "Inodes in use.", "path"),
   HOST_DISK_SIZE("host.disk.size", "bytes", "Size of the file system.", "path"),
   HOST_DISK_USED("host.disk.used", "bytes", "Space in use.", "path"),
   HOST_DISK_USED_PERCENT(
-      "host.disk.used_percent", "%", "Space in use, without the reserve of root.", "path"),
+      "host.disk.used_percent",
+      "%",
+      "Space in use, excluding the blocks reserved for root.",
+      "path"),
   HOST_MEMORY_AVAILABLE(
       "host.memory.available", "bytes", "Memory that programs can get without swapping."),
-  HOST_MEMORY_FREE("host.memory.free", "bytes", "Memory that is not even used for caches."),
+  HOST_MEMORY_FREE("host.memory.free", "bytes", "Free memory, excluding caches."),
   HOST_MEMORY_TOTAL("host.memory.total", "bytes", "Memory of the machine."),
   HOST_MEMORY_USED("host.memory.used", "bytes", "Memory that is not available."),
   HOST_MEMORY_USED_PERCENT(
       "host.memory.used_percent", "%", "Share of the memory that is not available."),
   HOST_UPTIME("host.uptime", "seconds", "Time since the machine started."),
   KV_CHECKS_RUNNING(
-      "kv.checks.running", "checks", "Own checks of keys that this agent runs. Not in Consul."),
+      "kv.checks.running", "checks", "Key health checks that this agent runs. Not in Consul."),
   LEADER_REPLICATION_ACL_POLICIES_INDEX(
       "leader.replication.acl-policies.index",
       "index",
-      "Index of the primary datacenter up to which policies are copied."),
+      "Index of the primary datacenter up to which policies are replicated."),
   LEADER_REPLICATION_ACL_POLICIES_STATUS(
       "leader.replication.acl-policies.status",
       "0 or 1",
-      "1 if this server copies policies from the primary datacenter without error."),
+      "1 if this server replicates policies from the primary datacenter without error."),
   LEADER_REPLICATION_ACL_ROLES_INDEX(
       "leader.replication.acl-roles.index",
       "index",
-      "Index of the primary datacenter up to which roles are copied."),
+      "Index of the primary datacenter up to which roles are replicated."),
   LEADER_REPLICATION_ACL_ROLES_STATUS(
       "leader.replication.acl-roles.status",
       "0 or 1",
-      "1 if this server copies roles from the primary datacenter without error."),
+      "1 if this server replicates roles from the primary datacenter without error."),
   LEADER_REPLICATION_ACL_TOKENS_INDEX(
       "leader.replication.acl-tokens.index",
       "index",
-      "Index of the primary datacenter up to which tokens are copied."),
+      "Index of the primary datacenter up to which tokens are replicated."),
   LEADER_REPLICATION_ACL_TOKENS_STATUS(
       "leader.replication.acl-tokens.status",
       "0 or 1",
-      "1 if this server copies tokens from the primary datacenter without error."),
+      "1 if this server replicates tokens from the primary datacenter without error."),
   LEADER_REPLICATION_CONFIG_ENTRIES_INDEX(
       "leader.replication.config-entries.index",
       "index",
-      "Index of the primary datacenter up to which configuration entries are copied."),
+      "Index of the primary datacenter up to which configuration entries are replicated."),
   LEADER_REPLICATION_CONFIG_ENTRIES_STATUS(
       "leader.replication.config-entries.status",
       "0 or 1",
-      "1 if this server copies configuration entries from the primary datacenter without error."),
+      "1 if this server replicates configuration entries from the primary datacenter without"
+          + " error."),
   MEMBERLIST_HEALTH_SCORE(
       "memberlist.health.score",
       "score",
@@ -115,28 +115,26 @@ public enum GaugeMetric implements Metric {
   MEMBERS_CONFLICTING_SERVERS(
       "members.conflicting_servers",
       "servers",
-      "Servers of Consul that run in the pool although this server has replaced them. Not in"
-          + " Consul."),
+      "Consul servers that run in the pool although this server has replaced them. Not in Consul."),
   MEMBERS_SERVERS("members.servers", "servers", "Servers in the Raft group."),
   MEMBERS_UNSUPPORTED_AGENTS(
       "members.unsupported_agents",
       "agents",
-      "Client agents of Consul whose release or proxies this server does not support. Not in"
-          + " Consul."),
+      "Consul client agents whose release or proxies this server does not support. Not in Consul."),
   MESH_ACTIVE_ROOT_CA_EXPIRY(
       "mesh.active-root-ca.expiry",
       "seconds",
-      "Time until the root certificate for services expires; absent without one."),
+      "Time until the service CA's root certificate expires; absent without one."),
   MESH_ACTIVE_SIGNING_CA_EXPIRY(
       "mesh.active-signing-ca.expiry",
       "seconds",
-      "Time until the certificate that signs for services expires; absent without one."),
+      "Time until the service CA's signing certificate expires; absent without one."),
   RAFT_APPLIED_INDEX(
       "raft.applied_index", "index", "Index up to which this server has applied the log."),
   RAFT_AWAITED_VOTERS(
       "raft.awaited_voters",
       "servers",
-      "Absent voters that damaged servers wait for. Not in Consul."),
+      "Absent voters that servers with corrupt data wait for. Not in Consul."),
   RAFT_COMMIT_INDEX(
       "raft.commitIndex", "index", "Index up to which this server knows the log to be committed."),
   RAFT_COMMIT_NUM_LOGS(
@@ -150,21 +148,19 @@ public enum GaugeMetric implements Metric {
       "bytes",
       "Size of the log and its snapshots on disk, as of the previous reading. Not in Consul."),
   RAFT_FSM_LAST_RESTORE_DURATION(
-      "raft.fsm.lastRestoreDuration",
-      "ms",
-      "Time that the last loading of a snapshot of the log took."),
+      "raft.fsm.lastRestoreDuration", "ms", "Duration of the last Raft snapshot restore."),
   RAFT_LAST_INDEX("raft.last_index", "index", "Index of the last entry in this server's log."),
   RAFT_PEERS("raft.peers", "servers", "Servers in the Raft group, with or without a vote."),
   RAFT_SICK_SERVERS(
       "raft.sick_servers",
       "servers",
-      "Sick or damaged servers with this cause, including this server. Not in Consul.",
+      "Degraded or corrupt servers with this cause, including this server. Not in Consul.",
       "cause"),
   RAFT_TERM("raft.term", "term", "Current term, which each election raises. Not in Consul."),
   REMOVAL_BRAKE_HOLDS(
       "removal_brake.holds",
       "groups",
-      "Groups of `instances`, `keys` or `nodes` whose removal the leader holds back. Not in"
+      "Groups of `instances`, `keys` or `nodes` whose automatic removal is suspended. Not in"
           + " Consul.",
       "kind"),
   RPC_QUERIES_BLOCKING(
@@ -183,13 +179,12 @@ public enum GaugeMetric implements Metric {
   RUNTIME_NUM_GOROUTINES("runtime.num_goroutines", "threads", "Platform threads of the agent."),
   RUNTIME_SYS_BYTES("runtime.sys_bytes", "bytes", "Current size of the Java heap."),
   RUNTIME_TOTAL_GC_PAUSE_NS(
-      "runtime.total_gc_pause_ns",
-      "ns",
-      "Time for which garbage collections have stopped the process since its start."),
+      "runtime.total_gc_pause_ns", "ns", "Total GC pause time since the start."),
   RUNTIME_TOTAL_GC_RUNS(
       "runtime.total_gc_runs", "collections", "Garbage collections since the start."),
   SERVER_IS_LEADER("server.isLeader", "0 or 1", "1 if this server is the leader."),
-  SERVER_SICK("server.sick", "0 or 1", "1 if this server is sick or damaged. Not in Consul."),
+  SERVER_SICK(
+      "server.sick", "0 or 1", "1 if this server is degraded or has corrupt data. Not in Consul."),
   SESSION_TTL_ACTIVE(
       "session_ttl.active", "sessions", "Sessions whose TTL the leader monitors; 0 on followers."),
   SNAPSHOT_AGENT_FAILING(
@@ -222,7 +217,7 @@ public enum GaugeMetric implements Metric {
       "Instances of all services in the catalog.",
       "datacenter"),
   STATE_SERVICES(
-      "state.services", "services", "Different service names in the catalog.", "datacenter"),
+      "state.services", "services", "Distinct service names in the catalog.", "datacenter"),
   STATE_STORE_BYTES(
       "state.store_bytes",
       "bytes",
@@ -238,7 +233,7 @@ public enum GaugeMetric implements Metric {
       "version",
       "pre_release"),
   VIEWS_BYTES("views.bytes", "bytes", "Memory of the views of a client agent. Not in Consul."),
-  VIEWS_COUNT("views.count", "views", "Reads of which this agent has a view. Not in Consul.");
+  VIEWS_COUNT("views.count", "views", "Materialized views on this agent. Not in Consul.");
 
   private final Definition definition;
 

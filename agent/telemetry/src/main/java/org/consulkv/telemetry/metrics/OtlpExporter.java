@@ -67,7 +67,7 @@ final class OtlpExporter extends Exporter {
     var client = HttpClients.client(uri, List.of()).version(HttpClient.Version.HTTP_1_1);
     var response = HttpClients.exchange(client, post, TIMEOUT, MAX_RESPONSE_BYTES, uri.getHost());
     if (response.statusCode() / 100 != 2) {
-      throw new IOException("the collector answered with status " + response.statusCode());
+      throw new IOException("the collector responded with status " + response.statusCode());
     }
   }
 

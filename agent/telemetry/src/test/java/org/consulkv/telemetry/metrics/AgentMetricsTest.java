@@ -188,14 +188,14 @@ class AgentMetricsTest {
             # TYPE consul_catalog_service_query counter
             consul_catalog_service_query{service="GET"} 3
             consul_catalog_service_query{service="P\\"UT"} 1
-            # HELP consul_kvs_apply Time from proposing a write of keys to its result.
+            # HELP consul_kvs_apply Latency of key writes.
             # TYPE consul_kvs_apply summary
             consul_kvs_apply{quantile="0.5"} 0.49152
             consul_kvs_apply{quantile="0.9"} 0.49152
             consul_kvs_apply{quantile="0.99"} 0.49152
             consul_kvs_apply_sum 2
             consul_kvs_apply_count 2
-            # HELP consul_kvs_apply_seconds Time from proposing a write of keys to its result.
+            # HELP consul_kvs_apply_seconds Latency of key writes.
             # TYPE consul_kvs_apply_seconds histogram
             consul_kvs_apply_seconds_bucket{le="0.00025"} 0
             consul_kvs_apply_seconds_bucket{le="0.0005"} 1

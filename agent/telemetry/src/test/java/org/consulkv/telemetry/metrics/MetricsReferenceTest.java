@@ -33,13 +33,12 @@ class MetricsReferenceTest {
 
   private static final List<Topic> TOPICS =
       List.of(
-          new Topic(
-              "Health of the servers", "autopilot|server|members", "Only servers report these."),
+          new Topic("Server health", "autopilot|server|members", "Only servers report these."),
           new Topic(
               "Callers",
               "callers",
-              "Each server reports [its heaviest callers](load.md#callers), and the sum of the rest"
-                  + " as `other`."),
+              "Each server reports [its heaviest callers](../guides/rate-limits.md), and the sum of"
+                  + " the rest as `other`."),
           new Topic("Stored data", "state", "Each server reports its own copy."),
           new Topic(
               "Keys, sessions, catalog and queries",
@@ -51,11 +50,12 @@ class MetricsReferenceTest {
               "api|dns|client\\.api|client\\.rpc\\.error|cache",
               "The label `path` names the route, such as `v1_kv_` for all paths under `/v1/kv/`."),
           new Topic(
-              "Views and last known answers",
+              "Agent cache and stale answers",
               "views|last_known",
-              "Only client agents keep [views](views.md) and [last known answers](outage.md)."),
+              "Only client agents keep [materialized views and stale"
+                  + " answers](../guides/outage.md)."),
           new Topic(
-              "Calls between agents",
+              "RPC",
               "rpc|client\\.rpc(?!\\.error)",
               "The label `limit_type` is `global/read` or `global/write`."),
           new Topic(
@@ -68,12 +68,12 @@ class MetricsReferenceTest {
               "Every server applies every command. Commands that share a log entry get equal shares"
                   + " of its time."),
           new Topic(
-              "Tasks of the leader",
+              "Leader tasks",
               "leader|removal_brake|snapshot_agent",
               "Only servers of secondary datacenters report `leader.replication.*`. The status is 0"
                   + " on followers."),
           new Topic(
-              "Access control and certificates",
+              "ACLs and certificates",
               "acl|audit|agent\\.tls|mesh|leaf-certs",
               "The agent that receives an HTTP request measures its duration."),
           new Topic(
@@ -89,8 +89,7 @@ class MetricsReferenceTest {
           new Topic(
               "Process",
               "runtime|version|overflow",
-              "The names are those of Consul, and the values are the closest ones that the JVM"
-                  + " has."));
+              "These have Consul's names, and the closest values that the JVM offers."));
 
   private static final String INTRODUCTION =
       """
@@ -98,11 +97,11 @@ class MetricsReferenceTest {
       -Dsurefire.failIfNoSpecifiedTests=false -Dgenerate=true -->
       # Metrics
 
-      This page lists every metric of an agent. [Compatibility](compatibility.md#metrics) names those of Consul that are
+      This page lists every metric of an agent. [Compatibility](compatibility.md#metrics) names the Consul metrics that are
       missing.
 
       `GET /v1/agent/metrics` returns the last completed interval of ten seconds as JSON. With `?format=prometheus`, it
-      returns the text format of Prometheus, if you set `telemetry.prometheus_retention_time`. The
+      returns the Prometheus text format, if you set `telemetry.prometheus_retention_time`. The
       [keys of `telemetry`](configuration.md#telemetry) also filter metrics and change the prefix `consul`.
 
       | type | in JSON | in Prometheus |
@@ -112,14 +111,14 @@ class MetricsReferenceTest {
       | histogram | | in addition to the summary, a histogram since the start: `_seconds_bucket`, `_seconds_sum` and `_seconds_count` |
       | gauge | the value at the end of the interval | a gauge: the current value |
 
-      Unlike quantiles, histograms can be [aggregated across agents](monitoring.md#histograms).
+      Unlike quantiles, histograms can be [aggregated across agents](../guides/monitoring.md).
 
       Counters and samples appear once they have a value. If the Prometheus format or a
       [collector](../guides/monitoring.md#statsd-and-datadog) is configured, the name of a gauge has the node name after the
       prefix, as in `consul.web1.state.nodes`, unless you set `telemetry.disable_hostname`.
       Without either, and without that setting, the JSON repeats the gauges `runtime.*` with the machine's host name.
 
-      On Linux, the format of Prometheus also has its usual metrics of a process, without prefix or filter:
+      On Linux, the Prometheus format also has the standard process metrics, without prefix or filter:
       `process_cpu_seconds_total`, `process_resident_memory_bytes`, `process_virtual_memory_bytes`, `process_open_fds`,
       `process_max_fds` and `process_start_time_seconds`.
 
@@ -131,8 +130,7 @@ class MetricsReferenceTest {
     StringBuilder page = new StringBuilder(INTRODUCTION);
     for (Topic topic : TOPICS) {
       page.append("\n## ").append(topic.heading()).append("\n\n").append(topic.note());
-      page.append(
-          "\n\n| name | type | unit | labels | meaning |\n| --- | --- | --- | --- | --- |\n");
+      page.append("\n\n| name | type (unit) | meaning |\n| --- | --- | --- |\n");
       METRICS.stream().filter(topic::includes).forEach(metric -> page.append(row(metric)));
     }
 
@@ -172,10 +170,8 @@ class MetricsReferenceTest {
     return String.join(
             " | ",
             "| `" + name + "`<br>`" + PrometheusText.nameOf(name) + "`",
-            type,
-            definition.unit(),
-            labels,
-            definition.meaning())
+            type + (definition.unit().isEmpty() ? "" : " (" + definition.unit() + ")"),
+            definition.meaning() + (labels.isEmpty() ? "" : " Labels: " + labels + "."))
         + " |\n";
   }
 }

@@ -22,10 +22,7 @@ public final class AclRead extends AclCommand {
   public AclRead(AclKind kind) {
     super(kind, RequestScope.NAMESPACE);
     entry = new EntryFlags(flags, kind);
-    self =
-        kind == AclKind.TOKEN
-            ? flags.toggle("self", "Reads the token that the request itself uses")
-            : null;
+    self = kind == AclKind.TOKEN ? flags.toggle("self", "Reads the caller's own token") : null;
     expanded =
         kind == AclKind.TOKEN
             ? flags.toggle("expanded", "Also prints the token's roles and rules; not with -self")

@@ -22,8 +22,8 @@ public final class Bootstrap extends AclCommand {
         "consul acl bootstrap [options] [FILE]",
         "Issues the initial management token",
         """
-        This works once in a cluster that has access control enabled. The secret is
-        random, unless FILE has a UUID to use; - is standard input.
+        This works once in a cluster with ACLs enabled. The secret is random, unless
+        FILE contains a UUID to use; - is standard input.
         """,
         "consul acl bootstrap");
   }

@@ -19,11 +19,11 @@ final class EntryFlags {
         kind == AclKind.AUTH_METHOD
             ? null
             : flags.string(
-                "id", "ID", "Selects the " + kind.label() + " by its ID, or by the start of it");
+                "id", "ID", "Selects the " + kind.label() + " by its ID or an ID prefix");
     accessorId =
         kind == AclKind.TOKEN
             ? flags.string(
-                "accessor-id", "ID", "Selects the token like -id; give only one of the two")
+                "accessor-id", "ID", "Selects the token like -id; use only one of the two")
             : null;
     name =
         kind == AclKind.AUTH_METHOD || kind.hasName()

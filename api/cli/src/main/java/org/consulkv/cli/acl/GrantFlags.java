@@ -48,34 +48,32 @@ public final class GrantFlags {
   /// @param withRoles whether to declare the flags for roles, which only tokens have
   GrantFlags(FlagSet flags, boolean withRoles, HclReader hcl) {
     this.hcl = hcl;
-    policyIds = flags.list("policy-id", "ID", "Grants a policy, by its ID or the start of it");
+    policyIds = flags.list("policy-id", "ID", "Grants a policy, by its ID or an ID prefix");
     policyNames = flags.list("policy-name", "NAME", "Grants a policy, by its name");
     services =
         flags.list(
             "service-identity",
             "NAME[:DC,...]",
-            "Grants what this service needs, in all or these datacenters");
-    nodes = flags.list("node-identity", "NAME:DC", "Grants what the agent of this node needs");
+            "Grants a service identity, in all or the listed datacenters");
+    nodes =
+        flags.list(
+            "node-identity",
+            "NAME:DC",
+            "Grants a node identity: the permissions of that node's agent");
     templates.add(
         new TemplateFlags(
             flags, "templated-policy", "Adds a templated policy, such as builtin/service"));
-    variables =
-        flags.list(
-            "var", "name:VALUE", "Sets the variable of the one templated policy that you name");
+    variables = flags.list("var", "name:VALUE", "Sets the variable of a single templated policy");
     roleIds =
-        withRoles
-            ? flags.list("role-id", "ID", "Grants a role, by its ID or the start of it")
-            : null;
+        withRoles ? flags.list("role-id", "ID", "Grants a role, by its ID or an ID prefix") : null;
     roleNames = withRoles ? flags.list("role-name", "NAME", "Grants a role, by its name") : null;
   }
 
   /// Declares the flags for templated policies that only updates have.
   void declareUpdateFlags(FlagSet flags) {
     templates.add(
-        new TemplateFlags(flags, "append-templated-policy", "Another name for -templated-policy"));
-    templates.add(
-        new TemplateFlags(
-            flags, REPLACE_TEMPLATES, "Replaces all templated policies by the given ones"));
+        new TemplateFlags(flags, "append-templated-policy", "Alias of -templated-policy"));
+    templates.add(new TemplateFlags(flags, REPLACE_TEMPLATES, "Replaces all templated policies"));
   }
 
   boolean isEmpty() {

@@ -25,8 +25,7 @@ public final class PolicyWrite extends AclWriteCommand {
           "name",
           "NAME",
           creates ? "Name of the policy; required" : "Selects the policy or, with -id, renames it");
-  private final Flag description =
-      flags.string("description", "TEXT", "Note for people who read the policy");
+  private final Flag description = flags.string("description", "TEXT", "Description of the policy");
   private final Flag rules =
       flags.string(
           "rules", "RULES", "Rules in HCL or JSON: the text, @FILE, or - for standard input");

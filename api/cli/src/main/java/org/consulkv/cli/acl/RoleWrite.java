@@ -13,8 +13,7 @@ public final class RoleWrite extends AclWriteCommand {
   private final GrantFlags grants;
   private final Flag name =
       flags.string("name", "NAME", creates ? "Name of the role; required" : "Renames the role");
-  private final Flag description =
-      flags.string("description", "TEXT", "Note for people who read the role");
+  private final Flag description = flags.string("description", "TEXT", "Description of the role");
   private final @Nullable UpdateFlags update;
 
   public RoleWrite(boolean creates, HclReader hcl) {
@@ -33,7 +32,7 @@ public final class RoleWrite extends AclWriteCommand {
           "consul acl role create -name=NAME [options]",
           "Creates a role",
           """
-          Give at least one policy, identity or templated policy. Tokens that have the
+          Specify at least one policy, identity or templated policy. Tokens that have the
           role get all of them.
           """,
           "consul acl role create -name=ops -policy-name=web -policy-name=metrics");
@@ -42,7 +41,7 @@ public final class RoleWrite extends AclWriteCommand {
         "consul acl role update -id=ID [options]",
         "Changes a role",
         """
-        The policies and identities that you give are added to those of the role. With
+        The policies and identities that you specify are added to the role. With
         -no-merge they replace them.
         """,
         "consul acl role update -id=5f1c -policy-name=billing");

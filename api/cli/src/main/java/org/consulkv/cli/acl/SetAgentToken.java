@@ -22,17 +22,17 @@ public final class SetAgentToken extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul acl set-agent-token [options] TYPE SECRET",
-        "Gives the agent one of its own tokens",
+        "Sets one of the agent's own tokens",
         """
         The token survives a restart only with acl.enable_token_persistence. The request
         is for the agent itself, so -datacenter and -stale have no effect. TYPE is:
 
           agent        for the agent's own requests, such as registering its node
           default      for HTTP and DNS requests that have no token
-          dns          for DNS questions, instead of default
+          dns          for DNS queries, instead of default
           recovery     gives access to this agent even while servers are unreachable
           master       another name for recovery
-          replication  for servers that copy data from the primary datacenter
+          replication  for servers that replicate from the primary datacenter
           config_file_service_registration
                        for the services and checks in configuration files
         """,

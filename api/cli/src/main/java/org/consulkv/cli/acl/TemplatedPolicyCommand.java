@@ -63,7 +63,7 @@ final class TemplatedPolicyCommand extends AclCommand {
               "consul acl templated-policy preview [options]",
               "Prints the rules that a templated policy results in",
               """
-              Give either -name or -file. Nothing is stored.
+              Specify either -name or -file. Nothing is stored.
               """,
               "consul acl templated-policy preview -name=builtin/service -var=name:web");
     };

@@ -11,8 +11,7 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul acl token create`.
 public final class TokenCreate extends AclWriteCommand {
   private final GrantFlags grants;
-  private final Flag description =
-      flags.string("description", "TEXT", "Note for people who read the token");
+  private final Flag description = flags.string("description", "TEXT", "Description of the token");
   private final Flag accessor =
       flags.string("accessor", "UUID", "Accessor ID to use instead of a random one");
   private final Flag secret =
@@ -32,7 +31,7 @@ public final class TokenCreate extends AclWriteCommand {
         "consul acl token create [options]",
         "Issues a new token",
         """
-        Give at least one policy, role, identity or templated policy. In the output,
+        Specify at least one policy, role, identity or templated policy. In the output,
         SecretID is what clients send, and AccessorID is how commands name the token.
         """,
         "consul acl token create -description='web servers' -policy-name=web",

@@ -15,8 +15,7 @@ import org.consulkv.cli.json.JsonObject;
 public final class TokenUpdate extends AclWriteCommand {
   private final GrantFlags grants;
   private final EntryFlags accessor = new EntryFlags(flags, AclKind.TOKEN);
-  private final Flag description =
-      flags.string("description", "TEXT", "Note for people who read the token");
+  private final Flag description = flags.string("description", "TEXT", "Description of the token");
   private final Flag mergePolicies =
       flags.toggle("merge-policies", "Adds to the token's policies instead of replacing them");
   private final Flag mergeRoles =
@@ -28,7 +27,7 @@ public final class TokenUpdate extends AclWriteCommand {
       flags.toggle(
           "merge-node-identities", "Adds to its node identities instead of replacing them");
   private final Flag upgrade =
-      flags.toggle("upgrade-legacy", "Clears the rules that a legacy token has in itself");
+      flags.toggle("upgrade-legacy", "Clears the embedded rules of a legacy token");
   private final Flag appendPolicyIds =
       flags.list("append-policy-id", "ID", "Like -policy-id, but keeps the other policies");
   private final Flag appendPolicyNames =
@@ -57,12 +56,13 @@ public final class TokenUpdate extends AclWriteCommand {
         "consul acl token update -accessor-id=ID [options]",
         "Changes a token",
         """
-        The policies, roles, service identities and node identities that you give
+        The policies, roles, service identities and node identities that you specify
         replace those of the same kind. To add to them, use the -append or -merge
         options.
 
-        With -id, the kinds that you do not give are removed from the token. They stay
-        if you use -accessor-id, an -append option or an option for templated policies.
+        With -id, the kinds that you do not specify are removed from the token. They
+        stay if you use -accessor-id, an -append option or an option for templated
+        policies.
         """,
         "consul acl token update -accessor-id=5f1c -append-policy-name=metrics");
   }

@@ -14,10 +14,8 @@ public final class UpdateFlags {
 
   public UpdateFlags(FlagSet flags, AclKind kind) {
     this.kind = kind;
-    id =
-        flags.string(
-            "id", "ID", "Selects the " + kind.label() + " by its ID, or by the start of it");
-    noMerge = flags.toggle("no-merge", "Clears the fields that you do not give");
+    id = flags.string("id", "ID", "Selects the " + kind.label() + " by its ID or an ID prefix");
+    noMerge = flags.toggle("no-merge", "Clears the fields that you do not specify");
   }
 
   public boolean hasId() {

@@ -25,7 +25,7 @@ public final class Join extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul join [options] ADDRESS...",
-        "Connects the agent to a cluster",
+        "Joins the agent to a cluster",
         """
         An ADDRESS is HOST or HOST:PORT of the gossip listener of any member. The
         command succeeds if the agent could join through at least one of them.

@@ -18,7 +18,7 @@ public final class Leave extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul leave [options]",
-        "Takes the agent out of the cluster and stops it",
+        "Gracefully leaves the cluster and stops the agent",
         """
         Its status in the cluster becomes left, not failed. A server also leaves the
         Raft group.

@@ -22,7 +22,7 @@ public final class Members extends ClientCommand {
   private final Flag detailed = flags.toggle("detailed", "Prints all gossip tags of each member");
   private final Flag filter =
       flags.string(
-          "filter", "EXPRESSION", "Keeps only members that match, such as 'Tags.role == consul'");
+          "filter", "EXPRESSION", "Lists only members that match, such as 'Tags.role == consul'");
   private final Flag segment =
       flags
           .string(
@@ -33,7 +33,7 @@ public final class Members extends ClientCommand {
           .string(
               "status",
               "REGEXP",
-              "Keeps only members whose status matches, such as alive or failed")
+              "Lists only members whose status matches, such as alive or failed")
           .byDefault(".*");
   private final Flag wan =
       flags.toggle("wan", "Lists the WAN pool, which has the servers of all datacenters");

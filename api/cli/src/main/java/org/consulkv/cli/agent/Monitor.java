@@ -37,7 +37,7 @@ public final class Monitor extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul monitor [options]",
-        "Prints the agent's log as it is written",
+        "Streams the agent's log",
         """
         The level is independent of the agent's own log_level. The command runs until
         you interrupt it or the agent closes the connection.

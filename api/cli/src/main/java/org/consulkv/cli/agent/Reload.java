@@ -18,9 +18,9 @@ public final class Reload extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul reload [options]",
-        "Makes the agent read its configuration again",
+        "Reloads the agent's configuration",
         """
-        The effect is that of SIGHUP. Settings that a reload does not apply keep their
+        This is equivalent to SIGHUP. Settings that a reload does not apply keep their
         values until the agent restarts; its log names those that have changed.
         """,
         "consul reload");

@@ -27,7 +27,7 @@ public final class Version extends Command {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul version [options]",
-        "Shows which release this program is",
+        "Prints the version",
         """
         The command does not contact an agent. "consul -v" is "consul version -short".
         """,

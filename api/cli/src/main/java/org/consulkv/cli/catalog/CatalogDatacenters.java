@@ -22,7 +22,7 @@ public final class CatalogDatacenters extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul catalog datacenters [options]",
-        "Shows which datacenters are known",
+        "Lists the known datacenters",
         """
         Prints one name on each line: the agent's own datacenter, and those that its
         servers know from the WAN pool.

@@ -22,14 +22,14 @@ public final class CatalogNodes extends ClientCommand {
   private static final int SHORT_ID = 8;
 
   private final Flag detailed =
-      flags.toggle("detailed", "Prints whole IDs, tagged addresses and metadata");
+      flags.toggle("detailed", "Prints full IDs, tagged addresses and metadata");
   private final Flag filter =
       flags.string(
-          "filter", "EXPRESSION", "Keeps only nodes that match, such as 'Meta.rack == r1'");
+          "filter", "EXPRESSION", "Lists only nodes that match, such as 'Meta.rack == r1'");
   private final Flag near =
-      flags.string("near", "NODE", "Puts the nodes closest to NODE first; _agent means the agent");
+      flags.string("near", "NODE", "Sorts by round-trip time from NODE; _agent means the agent");
   private final Flag nodeMeta =
-      flags.list("node-meta", "KEY=VALUE", "Keeps only nodes with this metadata");
+      flags.list("node-meta", "KEY=VALUE", "Lists only nodes with this metadata");
   private final Flag service =
       flags.string("service", "NAME", "Lists the node of each instance of this service");
   private final OutputFormat format = outputFormat();
@@ -42,7 +42,7 @@ public final class CatalogNodes extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul catalog nodes [options]",
-        "Shows the registered nodes",
+        "Lists the registered nodes",
         """
         Prints a table with the name, ID, address and datacenter of each node, sorted by
         name. An empty result is not an error.

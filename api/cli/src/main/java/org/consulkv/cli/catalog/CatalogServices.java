@@ -37,7 +37,7 @@ public final class CatalogServices extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul catalog services [options]",
-        "Shows which services are registered",
+        "Lists the registered services",
         """
         The names are sorted. An empty result is not an error.
         """,

@@ -21,8 +21,8 @@ public final class Maint extends ClientCommand {
   private static final String NODE_CHECK = "_node_maintenance";
   private static final String SERVICE_CHECK = "_service_maintenance:";
 
-  private final Flag disable = flags.toggle("disable", "Ends maintenance");
-  private final Flag enable = flags.toggle("enable", "Starts maintenance");
+  private final Flag disable = flags.toggle("disable", "Disables maintenance mode");
+  private final Flag enable = flags.toggle("enable", "Enables maintenance mode");
   private final Flag node =
       flags.string(
           "node", "NAME", "Applies to this node of the catalog instead of the agent's own");
@@ -40,13 +40,13 @@ public final class Maint extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul maint [options]",
-        "Shows, starts or ends maintenance of a node or a service",
+        "Shows, enables or disables maintenance mode",
         """
         Maintenance adds a critical check, so DNS and queries for healthy instances
         leave out the node or service. Without -enable and -disable, the command lists
         what is in maintenance on this agent.
 
-        With -node, the servers pass the change to that node's agent, which must be
+        With -node, the servers forward the change to that node's agent, which must be
         running. For a node without an agent, they change the catalog.
         """,
         "consul maint -enable -service=web-1 -reason='disk replacement'",

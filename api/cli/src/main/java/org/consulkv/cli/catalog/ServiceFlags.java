@@ -24,8 +24,7 @@ final class ServiceFlags {
   /// @param defaultId for the help
   ServiceFlags(FlagSet flags, String defaultId) {
     address =
-        flags.string(
-            "address", "HOST", "Host of the instance, if it differs from that of the node");
+        flags.string("address", "HOST", "Address of the instance, if it differs from the node's");
     id =
         flags.string(
             "id", "ID", "Identifies the instance on this agent; " + defaultId + " if omitted");

@@ -17,8 +17,7 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul services deregister`.
 public final class ServicesDeregister extends ClientCommand {
   private final Flag id =
-      flags.string(
-          "id", "ID", "Instance to remove; its ID is the name unless it was given another");
+      flags.string("id", "ID", "ID of the instance; by default, the ID is the service name");
 
   private final HclReader hcl;
 
@@ -31,9 +30,9 @@ public final class ServicesDeregister extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul services deregister [options] [PATH...]",
-        "Removes services from the agent",
+        "Deregisters services from the agent",
         """
-        Give either -id, or the files or directories that define the services. The
+        Specify either -id, or the files or directories that define the services. The
         request is for the agent itself, so -datacenter and -stale have no effect.
         """,
         "consul services deregister -id=web-1",

@@ -31,7 +31,7 @@ public final class ServicesRegister extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul services register [options] [PATH...]",
-        "Adds services to the agent, or replaces them",
+        "Registers services with the agent, or replaces them",
         """
         Describe one service with -name and the other options, or give files or
         directories with service blocks in HCL or JSON. Only files can define health
@@ -65,7 +65,7 @@ public final class ServicesRegister extends ClientCommand {
     if (!arguments.isEmpty() && serviceFlags.hasName()) {
       terminal.error("Service registration requires arguments or flags, not both.");
       terminal.hint(
-          "Arguments are files. Give all else as options, such as -port=8080 -address=HOST.");
+          "Arguments are files. Pass other values as options, such as -port=8080 -address=HOST.");
       return ExitCode.FAILED;
     }
     List<JsonObject> services = new ArrayList<>();

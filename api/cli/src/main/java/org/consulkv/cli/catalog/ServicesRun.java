@@ -51,15 +51,14 @@ public final class ServicesRun extends ClientCommand {
   private static final Duration REQUESTS = Duration.ofSeconds(30);
 
   private final ServiceFlags serviceFlags = new ServiceFlags(flags, "NAME-PORT");
-  private final Flag http =
-      flags.string("http", "URL", "Adds a health check that requests this URL");
+  private final Flag http = flags.string("http", "URL", "Adds an HTTP health check of this URL");
   private final Map<String, Flag> probes =
       Map.of(
           "HTTP", http,
-          "TCP", flags.string("tcp", "HOST:PORT", "Adds a health check that connects there"),
-          "GRPC", flags.string("grpc", "HOST:PORT", "Adds a health check with gRPC's health call"));
-  private final Flag interval = duration("interval", "2s", "Time between probes of a health check");
-  private final Flag timeout = duration("timeout", "2s", "Time after which a probe fails");
+          "TCP", flags.string("tcp", "HOST:PORT", "Adds a TCP health check of this address"),
+          "GRPC", flags.string("grpc", "HOST:PORT", "Adds a gRPC health check of this address"));
+  private final Flag interval = duration("interval", "2s", "Health check interval");
+  private final Flag timeout = duration("timeout", "2s", "Health check timeout");
   private final Flag ttl =
       duration("check-ttl", "15s", "Time without heartbeats after which the instance is critical");
   private final Flag drain =
@@ -67,8 +66,7 @@ public final class ServicesRun extends ClientCommand {
   private final Flag killAfter =
       duration("kill-after", "30s", "Time between SIGTERM and SIGKILL for PROGRAM");
   private final Flag weight =
-      flags.declare(
-          "weight", FlagKind.UINT, "1", "Share of the calls, relative to other instances");
+      flags.declare("weight", FlagKind.UINT, "1", "Load balancing weight of the instance");
   private final Flag awaitPort =
       flags.declare(
           "await-port",
@@ -98,7 +96,7 @@ public final class ServicesRun extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul services run [options] -- PROGRAM [ARGUMENT...]",
-        "Runs a program, and registers it as a service while it lives",
+        "Runs a program, and registers it as a service while it runs",
         """
         The instance is healthy once PROGRAM listens on -port. It leaves discovery
         within milliseconds when PROGRAM or this command dies, and is registered again

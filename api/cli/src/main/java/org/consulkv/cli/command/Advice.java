@@ -22,7 +22,7 @@ public final class Advice {
   private static final Map<String, String> OTHER_PORTS =
       Map.of(
           "8300",
-          "Raft and the calls between agents",
+          "Raft and RPC",
           "8301",
           "gossip",
           "8302",
@@ -60,7 +60,7 @@ public final class Advice {
         .usage()
         .onBelowThreshold(() ->
             terminal.hint(
-                "Too few checks pass, so the result includes what fails them (health threshold)."
+                "Too few checks pass (health threshold), so the result includes failing entries."
                     + " \"consul health\" shows why."));
   }
 
@@ -71,11 +71,8 @@ public final class Advice {
     }
     return List.of(
         client.hasToken()
-            ? "Access control (ACLs) hides results that the token from "
-                + options.tokenSource()
-                + " may not read."
-            : "Access control (ACLs) is on and hides results that need a token. No token was"
-                + " given.",
+            ? "ACLs hide results that the token from " + options.tokenSource() + " may not read."
+            : "ACLs are enabled and hide results that need a token. No token was given.",
         new Advice(client, options).passToken());
   }
 
@@ -110,7 +107,7 @@ public final class Advice {
           "The servers are down, or the agent has not joined them (\"consul join ADDRESS\").",
           DOCTOR);
     } else if (says(failure, "No path to datacenter")) {
-      return List.of("The agent reaches no server of that datacenter.", knownDatacenters());
+      return List.of("The agent cannot reach a server in that datacenter.", knownDatacenters());
     } else if (failure.status() == 429) {
       return List.of(
           "This caller has exceeded its share or a limit. Send fewer requests at once, or try again"
@@ -135,7 +132,7 @@ public final class Advice {
               + ".");
     } else if (says(failure, "failed to verify certificate")) {
       return List.of(
-          "Pass the authority of the agent's certificate with "
+          "Pass the agent's CA certificate with "
               + tlsOption("ca-file")
               + ", and a name in it with "
               + tlsOption("tls-server-name")
@@ -201,7 +198,7 @@ public final class Advice {
         + failure.address()
         + " in "
         + options.address()
-        + ", and pass the agent's authority with "
+        + ", and pass the agent's CA certificate with "
         + tlsOption("ca-file")
         + ".";
   }

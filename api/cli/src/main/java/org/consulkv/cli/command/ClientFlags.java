@@ -63,15 +63,15 @@ public final class ClientFlags {
             .orVariable("CONSUL_HTTP_TOKEN_FILE");
     caFile =
         flags
-            .string("ca-file", "FILE", "Trusts the authorities in this PEM file for HTTPS")
+            .string("ca-file", "FILE", "PEM file with the CA certificates to trust for HTTPS")
             .orVariable("CONSUL_CACERT");
     caPath =
         flags
-            .string("ca-path", "DIR", "Trusts the authorities in this directory for HTTPS")
+            .string("ca-path", "DIR", "Directory with the CA certificates to trust for HTTPS")
             .orVariable("CONSUL_CAPATH");
     clientCert =
         flags
-            .string("client-cert", "FILE", "Certificate to present to the agent")
+            .string("client-cert", "FILE", "Client certificate to present to the agent")
             .orVariable("CONSUL_CLIENT_CERT");
     clientKey =
         flags
@@ -89,9 +89,7 @@ public final class ClientFlags {
             : null;
     stale =
         servers
-            ? flags.toggle(
-                "stale",
-                "Lets any server answer reads, possibly with old data; no effect on writes")
+            ? flags.toggle("stale", "Allows stale reads from any server; no effect on writes")
             : null;
     boolean multiTenant = scope == RequestScope.NAMESPACE;
     namespace =

@@ -122,7 +122,7 @@ public abstract class Command {
     if (hasMisplacedOptions()) {
       terminal.hint(
           (describe().usage().endsWith("[options]")
-                  ? "Give everything as options: "
+                  ? "Pass all values as options: "
                   : "Options come before arguments: ")
               + correctedLine());
     }
@@ -172,7 +172,9 @@ public abstract class Command {
     }
     String first = arguments.getFirst();
     if (first.matches("true|false")) {
-      return List.of("Give a switch alone, or its value after an equals sign, as in -stale=false.");
+      return List.of(
+          "Pass a Boolean option alone, or with its value after an equals sign, as in"
+              + " -stale=false.");
     }
     for (Flag flag : flags.sections().values().stream().flatMap(List::stream).toList()) {
       if (flag.name()

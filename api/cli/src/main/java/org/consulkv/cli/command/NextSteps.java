@@ -11,7 +11,7 @@ final class NextSteps {
   private static final List<String> TABLE =
       """
       ACL support disabled
-      Access control is off. Set acl.enabled on all agents, and restart them.
+      ACLs are disabled. Set acl.enabled on all agents, and restart them.
       No such ACL policy|No such policy
       "consul acl policy list" shows the policies that exist.
       No such ACL role|No such role
@@ -49,7 +49,7 @@ final class NextSteps {
       Error base 64 decoding value
       In an export, each value is in Base64. For plain values, use "consul kv sync".
       failed to decompress snapshot
-      The file is damaged, or not from "consul snapshot save". Load the output of "consul kv export" with "consul kv import @FILE".
+      The file is corrupt, or not from "consul snapshot save". Load the output of "consul kv export" with "consul kv import @FILE".
       Unsupported watch type
       The usual values of -type are key, keyprefix, services, service, nodes, checks and event.
       Must specify a single key

@@ -20,9 +20,9 @@ final class CompletionScript extends Command {
         "consul completion " + shell.program(),
         "Prints the completion script for " + shell.program(),
         """
-        Once the shell has evaluated the script, the Tab key completes commands,
-        options and keys, and file names elsewhere. Only for keys does it contact the
-        agent. To have it in every new shell, run "consul completion install".
+        Once the shell has evaluated the script, the Tab key completes commands, options
+        and keys, and file names elsewhere. It contacts the agent only to complete keys.
+        To have it in every new shell, run "consul completion install".
         """,
         shell.activation());
   }

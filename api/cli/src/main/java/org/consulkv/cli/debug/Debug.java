@@ -41,13 +41,10 @@ public final class Debug extends ClientCommand {
   private final Flag capture =
       flags.list("capture", "TARGET", "Collects only this target instead of all");
   private final Flag duration =
-      flags.declare("duration", FlagKind.DURATION, "5m0s", "Length of the recording; 10s or more");
-  private final Flag interval =
       flags.declare(
-          "interval",
-          FlagKind.DURATION,
-          "30s",
-          "Time between two samples of the metrics; at least 5s");
+          "duration", FlagKind.DURATION, "5m0s", "Duration of the recording; at least 10s");
+  private final Flag interval =
+      flags.declare("interval", FlagKind.DURATION, "30s", "Metrics sampling interval; at least 5s");
   private final Flag output =
       flags.string(
           "output", "PATH", "Where to write, without .tar.gz; consul-debug-TIME if omitted");
@@ -78,7 +75,7 @@ public final class Debug extends ClientCommand {
           members  the members of the gossip pool; also called cluster
           metrics  the metrics, once in each interval
           pprof    a flight recording of the JVM, and a thread dump in each interval;
-                   needs operator:read, or enable_debug without access control
+                   needs operator:read, or enable_debug without ACLs
         """,
         "consul debug -duration=1m -capture=logs -capture=metrics");
   }

@@ -31,7 +31,7 @@ public final class Doctor extends ClientCommand {
 
   private final OutputFormat format = outputFormat();
   private final Flag ignore =
-      flags.list("ignore", "ID", "Leaves out a kind of finding, such as no-recent-snapshot");
+      flags.list("ignore", "ID", "Ignores a kind of finding, such as no-recent-snapshot");
 
   public Doctor() {
     super(RequestScope.AGENT);
@@ -41,10 +41,10 @@ public final class Doctor extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul doctor [options]",
-        "Finds problems of an agent and its cluster, and says what to do",
+        "Diagnoses an agent and its cluster, and suggests fixes",
         """
         Examines the agent and all servers of its datacenter: leader, failure tolerance,
-        ports, disks, memory, clocks, certificates, tokens, access control, encryption,
+        ports, disks, memory, clocks, certificates, tokens, ACLs, encryption,
         snapshots, failed members and releases. It works without a leader, and changes
         no data.
 

@@ -22,11 +22,11 @@ public final class Keyring extends ClientCommand {
 
   private final Flag install =
       flags.string(
-          "install", "KEY", "Gives all members a further key, as \"consul keygen\" prints it");
+          "install", "KEY", "Installs a key on all members, as \"consul keygen\" prints it");
   private final Flag list =
       flags.toggle("list", "Prints the keys of each pool, and how many members have them");
   private final Flag listPrimary =
-      flags.toggle("list-primary", "Like -list, but only the keys that members encrypt with");
+      flags.toggle("list-primary", "Like -list, but only the primary keys");
   private final Flag localOnly =
       flags.toggle("local-only", "Restricts a list to the agent's own datacenter");
   private final Flag relayFactor =
@@ -34,7 +34,7 @@ public final class Keyring extends ClientCommand {
           "relay-factor",
           FlagKind.INT,
           "0",
-          "Members also send their reply through N others, from 0 to 5");
+          "Relays each response through N other members, from 0 to 5");
   private final Flag remove =
       flags.string(
           "remove", "KEY", "Deletes a key from all members; it must not be the primary key");
@@ -50,12 +50,12 @@ public final class Keyring extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul keyring [options]",
-        "Lists or changes the gossip keys of all agents",
+        "Lists or rotates the gossip encryption keys",
         """
-        Give exactly one of -list, -list-primary, -install, -use and -remove. Agents
+        Specify exactly one of -list, -list-primary, -install, -use and -remove. Agents
         encrypt with their primary key and decrypt with any key that they have.
 
-        To replace a key, run -install and -use with the new one, then -remove with the
+        To rotate a key, run -install and -use with the new one, then -remove with the
         old one.
         """,
         "consul keyring -list",

@@ -33,7 +33,7 @@ final class BrakeHolds {
           .filter(hold -> service.isEmpty() || concerns(hold, service))
           .forEach(hold -> lines.add(describe(hold)));
       if (report.isTrue("Truncated")) {
-        lines.add("The removal brake holds further groups.");
+        lines.add("The removal brake is also engaged for other groups.");
       }
       return lines;
     } catch (ClientError e) {

@@ -52,7 +52,7 @@ public final class Health extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul health [options] [SERVICE]",
-        "Shows which checks fail, since when and why",
+        "Shows which health checks are failing, since when and why",
         """
         Lists the checks that fail or are flapping, the worst first, and counts all.
         With SERVICE, it considers only the checks of that service and of its nodes.

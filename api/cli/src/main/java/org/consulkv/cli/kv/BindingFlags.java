@@ -24,39 +24,35 @@ final class BindingFlags {
   BindingFlags(FlagSet flags) {
     named = flags.list("check", "[NODE/]ID", "Binds the key to an existing check");
     deleteAfter =
-        flags.string("delete-after", "DURATION", "Deletes the key after it was critical this long");
+        flags.string(
+            "delete-after", "DURATION", "Deletes the key once it has been critical this long");
     probeFrom =
         flags.string(
-            "probe-from", "WHO", "Who probes: agent (the one that you call; default) or servers");
+            "probe-from",
+            "WHO",
+            "Where the check runs: agent (the one you call; default) or servers");
     targets =
         List.of(
             flags.string(
-                "http",
-                "URL",
-                "Gives the key a check that requests this URL, as in http://{value}/ready"),
+                "http", "URL", "Adds an HTTP check of this URL, as in http://{value}/ready"),
+            flags.string("tcp", "HOST:PORT", "Adds a TCP check of this address; accepts {value}"),
             flags.string(
-                "tcp",
-                "HOST:PORT",
-                "Gives the key a check that connects to this address, or to {value}"),
-            flags.string(
-                "grpc",
-                "HOST:PORT",
-                "Gives the key a check that uses gRPC's health call; accepts {value}"));
+                "grpc", "HOST:PORT", "Adds a gRPC check of this address; accepts {value}"));
     ownValues =
         List.of(
             flags.string(
-                "check-ttl", "DURATION", "Gives the key a check that needs a heartbeat this often"),
+                "check-ttl", "DURATION", "Adds a TTL check that needs a heartbeat this often"),
             flags.string(
-                "interval",
-                "DURATION",
-                "Time between probes of -http, -tcp or -grpc; 10s if omitted"),
-            flags.string("timeout", "DURATION", "Time after which a probe fails"),
+                "interval", "DURATION", "Check interval for -http, -tcp or -grpc; 10s if omitted"),
+            flags.string("timeout", "DURATION", "Health check timeout"),
             flags.string(
-                "expect-status", "CODES", "Statuses with which -http passes, as in 200,204"),
-            flags.string("expect-body", "REGEXP", "Pattern that the body of -http must match"),
-            flags.string("reject-body", "REGEXP", "Pattern that the body of -http must not match"),
+                "expect-status", "CODES", "Status codes that pass the -http check, as in 200,204"),
             flags.string(
-                "grace", "DURATION", "Time in which failures of a new check do not count"));
+                "expect-body", "REGEXP", "Pattern that the -http response body must match"),
+            flags.string(
+                "reject-body", "REGEXP", "Pattern that the -http response body must not match"),
+            flags.string(
+                "grace", "DURATION", "Grace period in which a new check's failures are ignored"));
     switches =
         List.of(
             flags.toggle("tls-skip-verify", "Accepts any certificate from the checked server"),

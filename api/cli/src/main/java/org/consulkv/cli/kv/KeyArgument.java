@@ -40,7 +40,8 @@ final class KeyArgument {
   /// Explains a final `*`, which is only a character of the name.
   static void noteWildcard(String key, Terminal terminal) {
     if (key.endsWith("*")) {
-      terminal.hint("A * is no wildcard. For all keys with a prefix, use -recurse without the *.");
+      terminal.hint(
+          "A * is not a wildcard. For all keys with a prefix, use -recurse without the *.");
     }
   }
 

@@ -23,7 +23,7 @@ import org.consulkv.cli.json.JsonWriter;
 public final class KvBind extends ClientCommand {
   private final BindingFlags binding = new BindingFlags(flags);
   private final Flag checkFile =
-      flags.string("check-file", "FILE", "Gives the key the check that this file defines in JSON");
+      flags.string("check-file", "FILE", "Adds the check that this JSON file defines");
 
   public KvBind() {
     super(RequestScope.NAMESPACE);
@@ -33,11 +33,11 @@ public final class KvBind extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv bind [options] KEY",
-        "Gives an existing key health checks",
+        "Attaches health checks to an existing key",
         """
         The options replace all checks of the key; its value and ModifyIndex stay. A key
-        can name existing checks, of the agent's node unless you give NODE. It can also
-        have one check of its own, which the agent that you call probes. With
+        can refer to existing checks, on the agent's node unless you specify NODE. It
+        can also have one check of its own, which runs on the agent that you call. With
         -probe-from=servers, the check survives the loss of any one machine.
 
         In a target, {value} stands for the value of the key, which must then be

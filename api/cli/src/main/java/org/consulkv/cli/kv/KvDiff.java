@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class KvDiff extends ClientCommand {
   private final Flag from =
       flags.string(
-          "from", "POINT", "Point of the old values; without it, the last change is shown");
-  private final Flag to = flags.string("to", "POINT", "Point of the new values").byDefault("now");
+          "from",
+          "POINT",
+          "Point in history of the old values; without it, the last change is shown");
+  private final Flag to =
+      flags.string("to", "POINT", "Point in history of the new values").byDefault("now");
   private final Flag recurse =
       flags.toggle("recurse", "Compares all keys that start with KEY, which may then be omitted");
   private final OutputFormat format = outputFormat();

@@ -43,8 +43,8 @@ public final class KvEdit extends ClientCommand {
         "Changes or creates a value in your editor",
         """
         Opens the value in $EDITOR, or else $VISUAL or vi, and writes it when the editor
-        ends, unless somebody else has changed the key meanwhile. The key keeps its
-        flags, checks, lock and TTL, which starts again.
+        exits, unless someone else has changed the key in the meantime. The key keeps
+        its flags, checks, lock and TTL, which starts again.
 
         Only you can read the temporary file. It is deleted, unless your edit could not
         be written: then the error names it.

@@ -45,11 +45,11 @@ public final class KvGet extends ClientCommand {
   private final List<Flag> listFlags =
       List.of(
           flags.string(
-              "filter", "EXPRESSION", "Keeps only keys that match, such as 'JSON.port > 1024'"),
+              "filter", "EXPRESSION", "Lists only keys that match, such as 'JSON.port > 1024'"),
           flags.string("depth", "N", "Descends at most N levels below the prefix"),
           flags.string(
               "limit", "N", "Stops after N results, and prints a cursor on standard error"),
-          flags.string("cursor", "CURSOR", "Continues a list that -limit has cut off"));
+          flags.string("cursor", "CURSOR", "Continues a list that -limit has truncated"));
 
   private final OutputFormat format = outputFormat();
 

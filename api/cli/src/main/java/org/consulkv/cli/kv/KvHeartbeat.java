@@ -40,7 +40,7 @@ public final class KvHeartbeat extends ClientCommand {
         heartbeat within that time. You can send it through any agent.
 
         With -every, the command also holds a presence request open: the key becomes
-        critical as soon as the command ends or is killed.
+        critical as soon as the command exits or is killed.
         """,
         "consul kv heartbeat workers/a",
         "consul kv heartbeat -every=5s workers/a",

@@ -29,7 +29,7 @@ public final class KvImport extends ClientCommand {
   private final Flag prefix = flags.string("prefix", "PREFIX", "Writes the keys into this folder");
   private final Flag foreignChecks =
       flags.string(
-          "foreign-checks", "ACTION", "For own checks of keys on other nodes: adopt or drop");
+          "foreign-checks", "ACTION", "For key checks that run on other nodes: adopt or drop");
 
   public KvImport() {
     super(RequestScope.NAMESPACE);
@@ -39,15 +39,15 @@ public final class KvImport extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv import [options] DATA",
-        "Writes the keys of an export",
+        "Imports keys from an export",
         """
         DATA is the output of "consul kv export": the JSON itself, @FILE, or - for
         standard input. Keys are written in order, so after an error the earlier ones
         remain. More than 1000 keys are written in transactions. TTLs start again.
 
-        Keys get their checks again. If a key's own check belongs to another node than
-        the agent's, nothing is written unless you give -foreign-checks: adopt moves it
-        to this agent, and drop omits it. A key without checks counts as passing.
+        Health checks are restored too. If a key's own check belongs to a different
+        node, nothing is written unless you specify -foreign-checks: adopt moves it to
+        this agent, and drop omits it. A key without checks counts as passing.
         """,
         "consul kv import @app.json",
         "consul kv export app/ | consul kv import -prefix=copy -");

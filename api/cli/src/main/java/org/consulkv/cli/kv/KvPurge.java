@@ -19,7 +19,7 @@ public final class KvPurge extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv purge [options] KEY",
-        "Removes the former values of a key from the servers",
+        "Erases the previous values of a key from the servers",
         """
         The current value stays, so overwrite or delete a leaked secret first. KEY is an
         exact name, not a prefix. The token needs key:write and operator:write.
@@ -39,7 +39,7 @@ public final class KvPurge extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
     client.put("/v1/kv-purge/" + PercentEncoding.key(key)).sendOk().close();
-    terminal.print("Success! Purged the former values of: " + key);
+    terminal.print("Success! Purged the previous values of: " + key);
     if (key.endsWith("/")) {
       terminal.error("Warning: the keys under " + key + " were not purged. Purge each of them.");
     }

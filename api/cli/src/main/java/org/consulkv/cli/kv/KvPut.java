@@ -64,8 +64,9 @@ public final class KvPut extends ClientCommand {
         input with -. Omit it for an empty value. Each write replaces the flags and the
         TTL of the key, so a write without -ttl makes the key permanent.
 
-        With -check, -http, -tcp, -grpc or -check-ttl, the key has a health: see "consul
-        kv bind". These options replace all its checks; a write without them keeps them.
+        With -check, -http, -tcp, -grpc or -check-ttl, the key is health-checked: see
+        "consul kv bind". These options replace all its checks; a write without them
+        keeps them.
         """,
         "consul kv put app/color blue",
         "consul kv put -ttl=30s workers/a idle",

@@ -13,8 +13,7 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul kv renew`.
 public final class KvRenew extends ClientCommand {
-  private final Flag ttl =
-      flags.string("ttl", "DURATION", "Gives the key this TTL instead of its present one");
+  private final Flag ttl = flags.string("ttl", "DURATION", "Replaces the key's TTL");
 
   public KvRenew() {
     super(RequestScope.NAMESPACE);

@@ -21,7 +21,7 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul kv rollback`.
 public final class KvRollback extends ClientCommand {
   private final Flag at =
-      flags.string("at", "POINT", "Point whose values become current; without it, only a plan");
+      flags.string("at", "POINT", "Point in history to restore; without it, only prints a plan");
   private final Flag dryRun =
       flags.toggle("dry-run", "Only prints the plan, and exits with 2 if it has changes");
   private final Flag index =
@@ -39,9 +39,9 @@ public final class KvRollback extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv rollback [options] [KEY]",
-        "Restores former values from the history",
+        "Restores previous values from the key history",
         """
-        A single transaction brings back the values and flags of that point, and removes
+        A single transaction restores the values and flags of that point, and removes
         keys that were created later. Locks are not restored.
 
         Without -at, nothing is written: the command prints the plan that undoes the

@@ -22,7 +22,7 @@ public final class KvUnbind extends ClientCommand {
         "Removes the health checks of a key",
         """
         The key stays and counts as passing. Its own check stops; checks that it only
-        names continue.
+        refers to keep running.
         """,
         "consul kv unbind backends/a");
   }

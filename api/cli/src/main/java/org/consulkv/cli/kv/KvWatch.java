@@ -66,13 +66,14 @@ public final class KvWatch extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul kv watch [options] [PREFIX]",
-        "Prints a line for each change of the keys under a prefix",
+        "Watches a prefix and prints a line for each change",
         """
         A line has the index, "put" or "delete", the key, and the start of the value.
         JSON is one object on each line, with the whole value in Base64.
 
-        The command runs until you interrupt it. If it loses the agent, it reconnects
-        and prints what has changed meanwhile. To run a program, use "consul watch".
+        The command runs until you interrupt it. If the connection is lost, it
+        reconnects and prints the changes that it missed. To run a program, use "consul
+        watch".
         """,
         "consul kv watch app/",
         "consul kv watch -passing -initial -format=json backends/");

@@ -25,7 +25,7 @@ public final class Lock extends ClientCommand {
           "Tolerates N failed requests in a row while holding the lock");
   private final Flag holders =
       flags.declare(
-          "n", FlagKind.INT, "1", "Lets N clients hold the lock at once; all must give the same N");
+          "n", FlagKind.INT, "1", "Semaphore with N holders; all clients must use the same N");
   private final Flag name =
       flags.string("name", "NAME", "Name of the session; made from PROGRAM and PREFIX if omitted");
   private final Flag passStdin = flags.toggle("pass-stdin", "Connects standard input to PROGRAM");
@@ -39,8 +39,7 @@ public final class Lock extends ClientCommand {
           "0s",
           "Gives up if the lock is not free in this time; 0s waits forever");
   private final Flag limit =
-      flags.declare(
-          "try", FlagKind.DURATION, "0s", "Another name for -timeout, which it overrides");
+      flags.declare("try", FlagKind.DURATION, "0s", "Alias of -timeout, which it overrides");
   private final Flag verbose = flags.toggle("verbose", "Reports each step on standard output");
 
   public Lock() {
@@ -64,8 +63,9 @@ public final class Lock extends ClientCommand {
         "Runs a program while holding a lock",
         """
         Waits for the lock under the key prefix PREFIX, runs PROGRAM with
-        CONSUL_LOCK_HELD=true, and releases the lock when PROGRAM ends. PROGRAM and its
-        children are terminated as soon as the lock is lost or in doubt.
+        CONSUL_LOCK_HELD=true, and releases the lock when PROGRAM exits. PROGRAM and its
+        child processes are terminated as soon as the lock is lost or cannot be
+        confirmed.
 
         The exit status is 1 if the lock was not acquired or was lost. A failure of
         PROGRAM counts only with -child-exit-code.

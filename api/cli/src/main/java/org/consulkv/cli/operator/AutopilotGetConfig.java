@@ -30,7 +30,7 @@ public final class AutopilotGetConfig extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul operator autopilot get-config [options]",
-        "Prints the settings of autopilot",
+        "Prints the autopilot configuration",
         "",
         "consul operator autopilot get-config");
   }

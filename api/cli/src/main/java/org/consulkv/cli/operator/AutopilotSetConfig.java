@@ -22,7 +22,7 @@ public final class AutopilotSetConfig extends ClientCommand {
           "cleanup-dead-servers",
           FlagKind.OPTIONAL_SWITCH,
           "",
-          "Whether failed servers are taken out of the Raft group");
+          "Whether failed servers are removed from the Raft group");
   private final Flag disableUpgradeMigration =
       flags.declare(
           "disable-upgrade-migration",
@@ -34,7 +34,7 @@ public final class AutopilotSetConfig extends ClientCommand {
           "last-contact-threshold",
           FlagKind.OPTIONAL_DURATION,
           "",
-          "A server is unhealthy after this long without the leader");
+          "A server is unhealthy after this long without leader contact");
   private final Flag maxTrailingLogs =
       flags.declare(
           "max-trailing-logs",
@@ -66,7 +66,7 @@ public final class AutopilotSetConfig extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul operator autopilot set-config [options]",
-        "Changes settings of autopilot",
+        "Changes the autopilot configuration",
         """
         Settings that you do not name keep their values. The command fails if another
         client changes the settings at the same time.

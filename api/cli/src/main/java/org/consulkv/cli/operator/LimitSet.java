@@ -30,13 +30,13 @@ public final class LimitSet extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul operator limit set [options] ACCESSOR",
-        "Limits the rate of a token's requests",
+        "Sets the rate limit of a token",
         """
-        Give the accessor ID that "consul operator top" prints. Each server of the
-        datacenter answers further requests of the token with status 429. Sessions,
-        keys and checks stay alive, but their changes may be delayed. The commands for
-        limits always pass. The limit lasts until you delete it or the token. You need
-        operator:write.
+        ACCESSOR is the accessor ID that "consul operator top" prints. Each server of
+        the datacenter rejects the token's excess requests with status 429. Sessions,
+        keys and checks stay alive, but their changes may be delayed. The rate limit
+        commands are never limited. The limit lasts until you delete it or the token.
+        You need operator:write.
         """,
         "consul operator limit set -rate=50 6a1253d2-1785-24fd-91c2-f8e78c745511");
   }

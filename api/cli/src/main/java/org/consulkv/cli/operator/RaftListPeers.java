@@ -82,7 +82,8 @@ public final class RaftListPeers extends ClientCommand {
         }
         table.row(row.toArray(String[]::new));
         if (server.get("Condition") instanceof JsonObject condition) {
-          terminal.error("Warning: " + row.getFirst() + " is sick: " + conditionText(condition));
+          terminal.error(
+              "Warning: " + row.getFirst() + " is degraded: " + conditionText(condition));
         }
       }
     }

@@ -48,10 +48,10 @@ public final class RaftRecover extends Command {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul operator raft recover -data-dir=DIR [options]",
-        "Prepares a stopped server to continue without a lost majority",
+        "Prepares a stopped server for recovery from quorum loss",
         """
-        Use it only if most servers are lost for good: writes that the survivors had not
-        received are lost too. Stop all survivors first.
+        Use it only if most servers are permanently lost: writes that the survivors had
+        not received are lost too. Stop all survivors first.
 
         The command prints the server's ID, its last log entry and the new list of
         servers. With -write it saves that list as raft/peers.json, which the server
@@ -77,9 +77,9 @@ public final class RaftRecover extends Command {
       terminal.print(describeLog(directory.resolve("raft")));
       server
           .logDamage(directory.resolve("raft"))
-          .ifPresent(damage -> terminal.print("Warning: its log is damaged (" + damage + ")."));
+          .ifPresent(damage -> terminal.print("Warning: its log is corrupt (" + damage + ")."));
       terminal.print(
-          "Acknowledged writes are lost for good if only unlisted servers have them intact. If a"
+          "Acknowledged writes are permanently lost if only unlisted servers have them intact. If a"
               + " server logs that it waits for other voters, start those instead.");
       terminal.print("After its next start, the cluster consists of these servers:\n\n" + file);
       if (!write.isOn()) {

@@ -24,11 +24,11 @@ public final class RaftRemovePeer extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul operator raft remove-peer [options]",
-        "Takes a server out of the Raft group",
+        "Removes a server from the Raft group",
         """
-        Give either -id or -address, as "consul operator raft list-peers" prints them.
-        The cluster must have a leader. For a failed server that "consul members" still
-        lists, use "consul force-leave".
+        Specify either -id or -address, as "consul operator raft list-peers" prints
+        them. The cluster must have a leader. For a failed server that "consul members"
+        still lists, use "consul force-leave".
         """,
         "consul operator raft remove-peer -address=10.0.0.3:8300");
   }

@@ -22,7 +22,7 @@ public final class RaftTransferLeader extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul operator raft transfer-leader [options]",
-        "Makes another server the leader",
+        "Transfers leadership to another server",
         """
         Run it before you stop the leader, so that the cluster need not wait for an
         election timeout.

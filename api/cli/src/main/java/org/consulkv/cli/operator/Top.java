@@ -40,14 +40,14 @@ public final class Top extends ClientCommand {
         "consul operator top [options] [PREFIX]",
         "Shows which callers cause the load, and which keys hold the data",
         """
-        A caller is a token, or the address of a client without one. Its rates are those
-        of the last 10 to 15 seconds, summed over all servers. Busy is the average
-        number of its requests in progress, and Waiting that of its blocking queries.
+        A caller is a token, or the address of a client without one. Rates cover the
+        last 10 to 15 seconds, summed over all servers. Busy is the average number of
+        its requests in progress, and Waiting the number of its blocking queries.
 
         The second table has the largest folders and keys. With PREFIX, only that table
         is printed, for the keys below the prefix. The command needs no leader. With
-        access control, you need operator:read, and see only keys that you may list.
-        "consul operator limit set" slows a token down.
+        ACLs, you need operator:read, and see only keys that you may list. "consul
+        operator limit set" slows a token down.
         """,
         "consul operator top -sort=writes");
   }

@@ -37,8 +37,8 @@ public final class UsageInstances extends ClientCommand {
         "consul operator usage instances [options]",
         "Counts the nodes, services and instances in the catalog",
         """
-        "Billable" is Consul's word for instances that are no proxies, gateways or
-        servers. With access control, you need the permission operator:read.
+        "Billable" is Consul's word for instances that are not proxies, gateways or
+        servers. With ACLs, you need the permission operator:read.
         """,
         "consul operator usage instances -all-datacenters");
   }

@@ -22,8 +22,8 @@ public record ImportReport(
   }
 
   public void print(Terminal terminal) {
-    print(terminal, "Taken over by consul-kv:", included);
-    print(terminal, "Not taken over:", omitted);
+    print(terminal, "Imported by consul-kv:", included);
+    print(terminal, "Not imported:", omitted);
   }
 
   private static void print(Terminal terminal, String heading, Map<String, Long> counts) {

@@ -24,7 +24,7 @@ public final class SnapshotRestore extends ClientCommand {
   private final Flag dryRun =
       flags.toggle("dry-run", "Only checks the file, without contacting an agent");
   private final Flag force =
-      flags.toggle("force", "Imports a snapshot of Consul even if that could widen access");
+      flags.toggle("force", "Imports a Consul snapshot even if that could widen access");
 
   public SnapshotRestore(StateReader reader) {
     super(RequestScope.DATACENTER);
@@ -35,12 +35,12 @@ public final class SnapshotRestore extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul snapshot restore [options] FILE",
-        "Replaces the state of the cluster by a snapshot",
+        "Restores the cluster state from a snapshot",
         """
-        All changes since the snapshot are lost. With access control, you need a
+        All changes since the snapshot are lost. With ACLs, you need a
         management token.
 
-        FILE may also be a snapshot of Consul. The command then reports what it imports
+        FILE may also be a Consul snapshot. The command then reports what it imports
         and omits, and stops if an omission could widen access.
         """,
         "consul snapshot restore -dry-run backup.snap",

@@ -32,7 +32,7 @@ public final class SnapshotSave extends ClientCommand {
       flags.string(
           "append-filename",
           "LIST",
-          "Adds the agent's version, dc, node or status to the name; a list with commas");
+          "Adds the agent's version, dc, node or status to the name; comma-separated");
   private final Flag format =
       flags
           .string(
@@ -49,10 +49,10 @@ public final class SnapshotSave extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul snapshot save [options] FILE",
-        "Saves the state of the cluster to a file",
+        "Saves a backup of the cluster state to a file",
         """
         FILE is replaced only after the download was verified. It contains the secrets
-        of all tokens, so only its owner may read it. With access control, you need a
+        of all tokens, so only its owner may read it. With ACLs, you need a
         management token. If there is no leader, add -stale.
         """,
         "consul snapshot save backup.snap",

@@ -32,8 +32,7 @@ public final class TlsCaCreate extends Command {
   private final Flag domain =
       flags.string("domain", "DOMAIN", "DNS domain of the cluster").byDefault("consul");
   private final Flag nameConstraint =
-      flags.toggle(
-          "name-constraint", "Restricts the authority to names under DOMAIN and localhost");
+      flags.toggle("name-constraint", "Restricts the CA to names under DOMAIN and localhost");
 
   @Override
   public CommandHelp describe() {

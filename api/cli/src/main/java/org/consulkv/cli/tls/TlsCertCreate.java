@@ -34,9 +34,9 @@ public final class TlsCertCreate extends Command {
   private final Flag addresses =
       flags.list("additional-ipaddress", "IP", "Makes the certificate valid for this address too");
   private final Flag ca =
-      flags.string("ca", "FILE", "Certificate of the authority; DOMAIN-agent-ca.pem if omitted");
+      flags.string("ca", "FILE", "CA certificate; DOMAIN-agent-ca.pem if omitted");
   private final Flag cli =
-      flags.toggle("cli", "For a caller of the HTTPS API; cannot be used to serve");
+      flags.toggle("cli", "For an HTTPS API client; not valid as a server certificate");
   private final Flag client = flags.toggle("client", "For a client agent");
   private final Flag days =
       flags.declare("days", FlagKind.INT, "365", "Lifetime of the certificate in days");
@@ -45,7 +45,7 @@ public final class TlsCertCreate extends Command {
   private final Flag domain =
       flags.string("domain", "DOMAIN", "DNS domain of the cluster").byDefault("consul");
   private final Flag key =
-      flags.string("key", "FILE", "Key of the authority; DOMAIN-agent-ca-key.pem if omitted");
+      flags.string("key", "FILE", "CA private key; DOMAIN-agent-ca-key.pem if omitted");
   private final Flag node =
       flags.string("node", "NODE", "With -server, adds the name NODE.server.DC.DOMAIN");
   private final Flag server =
@@ -57,11 +57,12 @@ public final class TlsCertCreate extends Command {
         "consul tls cert create [options]",
         "Creates a certificate for an agent or the command line",
         """
-        Give exactly one of -server, -client and -cli. The command writes a certificate
-        and its key to the current directory, as in dc1-server-consul-0.pem and
-        dc1-server-consul-0-key.pem, with the first number that is free.
+        Specify exactly one of -server, -client and -cli. The command writes a
+        certificate and its key to the current directory, as in dc1-server-consul-0.pem
+        and dc1-server-consul-0-key.pem, with the first number that is free.
 
-        Every certificate is valid for localhost, and those of agents for 127.0.0.1.
+        Every certificate is valid for localhost, and agent certificates also for
+        127.0.0.1.
         """,
         "consul tls cert create -server -dc=dc1 -additional-ipaddress=10.0.0.1");
   }
@@ -104,9 +105,7 @@ public final class TlsCertCreate extends Command {
       String error = "Error reading CA: open " + e.getMessage() + ": no such file or directory";
       terminal.hintAfter(
           error,
-          () ->
-              List.of(
-                  "Run \"consul tls ca create\" first, or name your authority with -ca and -key."));
+          () -> List.of("Run \"consul tls ca create\" first, or pass your CA with -ca and -key."));
       throw new CommandError(error);
     } catch (IOException e) {
       throw new CommandError("Error reading CA: " + e.getMessage());

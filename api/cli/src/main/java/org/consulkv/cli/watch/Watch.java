@@ -32,7 +32,7 @@ public final class Watch extends ClientCommand {
       flags.string(
           "filter",
           "EXPRESSION",
-          "Keeps only results that match, if the type's endpoint can filter");
+          "Lists only results that match, if the type's endpoint can filter");
   private final Flag key = flags.string("key", "KEY", "Key for the type key");
   private final Flag name = flags.string("name", "NAME", "Delivers only events with this name");
   private final Flag passing =
@@ -72,7 +72,7 @@ public final class Watch extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul watch -type=TYPE [options] [PROGRAM [ARGUMENT...]]",
-        "Runs a program whenever some data changes",
+        "Watches data and runs a handler whenever it changes",
         """
         PROGRAM runs for the current data and after each change, until you interrupt the
         command. It reads JSON from standard input; CONSUL_INDEX has the index. Without
@@ -88,7 +88,7 @@ public final class Watch extends ClientCommand {
           checks         health checks; accepts either -service or -state
           event          events from "consul event"; accepts -name
           agent_service  one instance on this agent; needs -service_id
-          connect_roots  the root certificates for services
+          connect_roots  the service CA's root certificates
           connect_leaf   the certificate of a service; needs -service
         """,
         "consul watch -type=key -key=app/color ./apply-color.sh",

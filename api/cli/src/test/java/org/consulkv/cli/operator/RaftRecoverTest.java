@@ -65,10 +65,10 @@ class RaftRecoverTest {
   @Test
   void warnsOfADamagedLog() throws IOException {
     assertThat(recover()).isZero();
-    assertThat(shell.out()).doesNotContain("damaged");
+    assertThat(shell.out()).doesNotContain("corrupt");
     Files.createFile(data.resolve("raft/flipped"));
     assertThat(recover()).isZero();
-    assertThat(shell.out()).contains("its log is damaged (log_1: wrong checksum)");
+    assertThat(shell.out()).contains("its log is corrupt (log_1: wrong checksum)");
   }
 
   @Test

@@ -9,7 +9,7 @@ import org.consulkv.server.engine.log.QueryOptions;
 /// Translates `allow_stale`, `max_stale`, `use_cache` and `cache_max_age` for the gateway and the
 /// cache, which apply them.
 public final class StalenessPolicy {
-  /// Leaves time for the last known answer before a resolver repeats its query.
+  /// Leaves time for the stale answer before a resolver repeats its query.
   private static final Duration TIMEOUT = Duration.ofMillis(800);
 
   private StalenessPolicy() {}
@@ -27,7 +27,7 @@ public final class StalenessPolicy {
     return new Demand(level, maxAge(config), true, TIMEOUT).forDns();
   }
 
-  /// A server answers each time, so `cache_max_age` limits only last known answers.
+  /// A server answers each time, so `cache_max_age` limits only stale answers.
   static Demand ofLookup(DnsConfig config) {
     Level level = config.allowStale() ? Level.STALE : Level.LINEARIZABLE;
     return new Demand(

@@ -36,7 +36,7 @@ public final class TokenWarnings {
           .addKeyValue("error", problem.text())
           .addKeyValue(
               "advice", "set acl.tokens.dns to a token with the templated policy builtin/dns")
-          .log("access control may have emptied a DNS answer");
+          .log("a DNS answer may be empty because of ACLs");
     }
   }
 

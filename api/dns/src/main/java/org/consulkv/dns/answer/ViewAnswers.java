@@ -80,7 +80,7 @@ public record ViewAnswers(
         });
   }
 
-  /// Answers any query with a [RemoteLookup], or with its last known result.
+  /// Answers any query with a [RemoteLookup], or with a stale result.
   ///
   /// The cache tries each server once. If it has no result, a call of its own waits for a server as
   /// any request does, and gets the reason of a refusal. The client's address is sent only in such

@@ -51,7 +51,7 @@ final class EncodedRecord {
   /// Encodes records that do not refer to another one.
   ///
   /// @param question the name in the question; the root to disable compression
-  /// @param isStale whether the records are last known ones
+  /// @param isStale whether the records are stale ones
   static EncodedRecord[] all(List<Record> records, Name question, boolean isStale) {
     return records.stream()
         .map(record -> of(record, question, NOWHERE, isStale))

@@ -61,10 +61,7 @@ public record AclRoutes(ReadHandler reading, AgentPolicy agent, Optional<Path> d
             "GET",
             Guard.NONE,
             request -> request.respond(new ReplicationStatus.Get(), ReplicationStatus.JSON))
-        .describe(
-            "readAclReplication",
-            "Read the state of the replication from the primary datacenter",
-            ApiType.REPLICATION);
+        .describe("readAclReplication", "Read the ACL replication status", ApiType.REPLICATION);
     routes
         .at("/v1/internal/acl/authorize")
         .on("POST", Guard.FILTERED, AclRoutes::authorize)

@@ -71,7 +71,7 @@ record AclTokenRoutes(ReadHandler reading, AgentPolicy agent) {
     routes
         .at("/v1/acl/token/self")
         .onBlockingGet(Guard.NONE, readOwn)
-        .describe("readOwnToken", "Read the token of the request", ApiType.TOKEN)
+        .describe("readOwnToken", "Read the caller's own token", ApiType.TOKEN)
         .with(ERRORS_CARRY_META);
     routes
         .at("/v1/acl/tokens")

@@ -21,7 +21,7 @@ final class TemplatedPolicyRoutes {
         .at("/v1/acl/templated-policies")
         .on("GET", AclRequests.ACL_READ, TemplatedPolicyRoutes::list)
         .describe(
-            "listPolicyTemplates", "List the templates of policies", ApiType.POLICY_TEMPLATE.map())
+            "listPolicyTemplates", "List the templated policies", ApiType.POLICY_TEMPLATE.map())
         .answeredBy(Placement.AGENT);
     routes
         .at("/v1/acl/templated-policy/name/{name}")

@@ -28,7 +28,7 @@ public final class MembershipRoutes {
         .at("/v1/agent/join/{address}")
         .with(Route.Trait.LONG_RUNNING)
         .on("PUT", Guard.AGENT_WRITE, this::join)
-        .describe("joinCluster", "Join the pool of another agent")
+        .describe("joinCluster", "Join another agent's gossip pool")
         .takes(Parameter.WAN);
     routes
         .at("/v1/agent/force-leave/{node}")

@@ -25,7 +25,7 @@ public final class MetricsStreamRoute {
         .at("/v1/agent/metrics/stream")
         .on("GET", Guard.AGENT_READ, this::stream)
         .describe(
-            "streamMetrics", "Follow the metrics, one JSON object for each interval", ApiType.TEXT);
+            "streamMetrics", "Stream the metrics, one JSON object for each interval", ApiType.TEXT);
   }
 
   private void stream(ApiRequest request) {

@@ -23,7 +23,7 @@ public final class MonitorRoute {
     routes
         .at("/v1/agent/monitor")
         .on("GET", Guard.AGENT_READ, this::monitor)
-        .describe("streamLog", "Follow the agent's log", ApiType.TEXT)
+        .describe("streamLog", "Stream the agent's log", ApiType.TEXT)
         .takes(Parameter.LOGLEVEL, Parameter.LOGJSON);
   }
 

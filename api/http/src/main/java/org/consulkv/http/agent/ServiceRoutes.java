@@ -82,13 +82,14 @@ public final class ServiceRoutes {
             routes
                 .at("/v1/agent/service/maintenance/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintainService)
-                .describe("setServiceMaintenance", "Begin or end the maintenance of a service")
+                .describe(
+                    "setServiceMaintenance", "Enable or disable maintenance mode for a service")
                 .takes(Parameter.ENABLE, Parameter.REASON))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
     routes
         .at("/v1/agent/maintenance")
         .on("PUT", Guard.NODE_WRITE, this::maintainNode)
-        .describe("setNodeMaintenance", "Begin or end the maintenance of the node")
+        .describe("setNodeMaintenance", "Enable or disable maintenance mode for the node")
         .takes(Parameter.ENABLE, Parameter.REASON);
   }
 

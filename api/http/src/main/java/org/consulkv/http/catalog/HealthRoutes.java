@@ -111,9 +111,7 @@ public final class HealthRoutes {
         .at("/v1/health/removal-brake")
         .on("GET", Guard.FILTERED, HealthRoutes::removalBrake)
         .describe(
-            "readRemovalBrake",
-            "List the automatic removals that are held back",
-            ApiType.REMOVAL_BRAKE);
+            "readRemovalBrake", "List the suspended automatic removals", ApiType.REMOVAL_BRAKE);
 
     List.of(
             routes

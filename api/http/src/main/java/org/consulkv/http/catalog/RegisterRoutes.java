@@ -45,7 +45,7 @@ public final class RegisterRoutes {
         .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::maintain)
         .describe(
             "setCatalogMaintenance",
-            "Begin or end the maintenance of any node, or of an instance on it",
+            "Enable or disable maintenance mode for any node or instance",
             ApiType.BOOL)
         .takes(Parameter.ENABLE, Parameter.REASON, Parameter.SERVICE_MAINTENANCE)
         .with(Route.Trait.REFUSES_NAMESPACES);

@@ -39,7 +39,7 @@ public final class DiagnosticsRoutes {
         .at("/v1/agent/debug/threads")
         .with(Route.Trait.LONG_RUNNING)
         .on("GET", Guard.OPERATOR_READ, this::threads)
-        .describe("dumpThreads", "Read the stacks of the agent's threads", ApiType.TEXT);
+        .describe("dumpThreads", "Take a thread dump of the agent", ApiType.TEXT);
     routes
         .at("/v1/agent/debug/recording")
         .on("GET", Guard.OPERATOR_READ, this::record)
@@ -79,7 +79,7 @@ public final class DiagnosticsRoutes {
   private void requireEnabled(ApiRequest request) {
     if (!enableDebug.getAsBoolean() && !request.api().access().isEnabled()) {
       throw new ApiException(
-          ErrorKind.FORBIDDEN, "Without access control, diagnostics need enable_debug = true");
+          ErrorKind.FORBIDDEN, "Without ACLs, diagnostics need enable_debug = true");
     }
   }
 

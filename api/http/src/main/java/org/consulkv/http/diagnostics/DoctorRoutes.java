@@ -123,7 +123,7 @@ public record DoctorRoutes(Diagnostics diagnostics) {
         .on("GET", Guard.NONE, this::faults)
         .describe(
             "listFaults",
-            "Name the faults that keep the agent from checking tokens",
+            "List the faults that prevent the agent from verifying tokens",
             ApiType.OBJECT)
         .answeredBy(Placement.AGENT);
   }

@@ -287,7 +287,7 @@ final class Diagnosis {
                 + server.text("LastIndex"));
       } else {
         down.add(server.text("Name"));
-        serverDown(named + ": it does not answer the leader");
+        serverDown(named + ": it does not respond to the leader");
       }
     }
     if (voters > 0 && health.number("FailureTolerance") == 0) {
@@ -339,7 +339,10 @@ final class Diagnosis {
       report.add(
           CRITICAL,
           Problem.DATA_DIFFERS,
-          "servers with another checksum than " + node + ": " + replica.number("Differing"));
+          "servers whose checksum differs from that of "
+              + node
+              + ": "
+              + replica.number("Differing"));
     }
   }
 
@@ -396,10 +399,7 @@ final class Diagnosis {
       report.add(WARNING, Problem.NO_ENCRYPTION, node + ": gossip does not require encryption");
     }
     if (!protection.isTrue("CallsVerified")) {
-      report.add(
-          WARNING,
-          Problem.NO_ENCRYPTION,
-          node + ": calls between agents do not require verified TLS");
+      report.add(WARNING, Problem.NO_ENCRYPTION, node + ": RPC does not require verified TLS");
     }
   }
 

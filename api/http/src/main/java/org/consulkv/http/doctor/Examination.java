@@ -126,7 +126,7 @@ final class Examination {
     if (!reportedUnverifiable) {
       reportedUnverifiable = true;
       report.skip(
-          "everything that access control protects",
+          "everything that ACLs protect",
           "the agent cannot look up permissions while it reaches no leader",
           "Repair the problems above. For details, run the command on a server that was running"
               + " before the outage, or read the logs.");

@@ -64,7 +64,7 @@ public final class FindingsRoute {
     routes
         .at("/v1/internal/doctor")
         .on("GET", Guard.NONE, this::findings)
-        .describe("listFindings", "Find problems of the agent and its cluster", ApiType.OBJECT)
+        .describe("listFindings", "Diagnose the agent and its cluster", ApiType.OBJECT)
         .takes(Parameter.IGNORE)
         .answeredBy(Placement.AGENT);
   }

@@ -6,7 +6,7 @@ import org.consulkv.base.text.Ascii;
 /// for each.
 enum Problem {
   GOSSIP_KEY(
-      "The gossip key of the agent seems to differ from that of the cluster",
+      "The agent's gossip encryption key seems to differ from the cluster's",
       """
       Set encrypt to a key that "consul keyring -list" shows on a server. Stop the agent, delete \
       serf/*.keyring in its data directory, which takes precedence, and start it.\
@@ -19,46 +19,46 @@ enum Problem {
       a join failed.\
       """),
   AWAITS_VOTERS(
-      "A server has damaged data, and waits for servers that may have the only intact copy",
+      "A server has corrupt data, and waits for servers that may have the only intact copy",
       """
       Start the servers that it waits for, or repair the network to them. "consul operator raft \
-      recover" would lose the acknowledged writes that are intact only there: use it only if \
-      their disks are lost for good.\
+      recover" would lose the acknowledged writes that are intact only there: use it only if their \
+      disks are permanently lost.\
       """),
   FILES_DAMAGED(
-      "The files of a server are damaged",
+      "A server has corrupt files",
       """
       Keep its files, and check its disk. It repairs itself while the other servers have a \
-      leader. If this lasts, follow "The repair does not start" in the guide to sick servers.\
+      leader. If this lasts, follow "The repair does not start" in the failover guide.\
       """),
   NO_LEADER(
       "The cluster has no leader, so it accepts no writes",
       """
-      If another finding names a cause, remove that first: a damaged server may be unable to vote. \
-      Start the missing servers, and open the server port (8300 by default) between them. A new \
-      cluster waits for bootstrap_expect servers. If a majority is lost for good, follow "Recover \
-      from a lost majority" in the operations guide.\
+      If another finding names a cause, remove that first: a server with corrupt data may be \
+      unable to vote. Start the missing servers, and open the server port (8300 by default) \
+      between them. A new cluster waits for bootstrap_expect servers. If a majority is permanently \
+      lost, follow "Recover from a lost majority" in the operations guide.\
       """),
   DATA_DIFFERS(
-      "The data of a server differs from that of the others",
+      "A server's data has diverged from the other servers",
       """
-      This is a bug, or a fault of the hardware. Follow "The data of a server differs" in the \
-      operations guide.\
+      This is a bug, or a hardware fault. Follow "The data of a server differs" in the operations \
+      guide.\
       """),
   CONSUL_SERVER(
-      "A server of Consul runs in the pool, so its agents may read outdated data",
+      "A Consul server runs in the gossip pool, so its agents may read stale data",
       """
       Stop it, and disable its service. Then run "consul migrate switch" again, which removes it \
       from the pool and changes the gossip key.\
       """),
   CONSUL_STANDBY(
-      "The servers stand by, so the client agents of Consul have no server",
+      "The servers are in standby, so Consul's client agents have no server",
       """
-      In a new datacenter, send PUT /v1/operator/consul-clients?mode=serving. If servers of Consul \
+      In a new datacenter, send PUT /v1/operator/consul-clients?mode=serving. If Consul servers \
       have the data, start them instead, and run "consul migrate switch".\
       """),
   CONSUL_AGENT(
-      "The release or a proxy of an agent of Consul is not supported",
+      "A Consul agent has an unsupported release or proxy",
       """
       Install the community edition of Consul 1.7 to 1.21 there, or consul-kv. Deregister mesh and \
       API gateways, and give transparent proxies explicit upstreams.\
@@ -70,7 +70,7 @@ enum Problem {
       are slow meanwhile, and the leader may change.\
       """),
   NETWORK_PARTITIONED(
-      "The network is partitioned: some agents cannot reach a server that runs",
+      "The network is partitioned: some agents cannot reach a running server",
       """
       Check routes and firewalls between these machines, in both directions. A restart of the \
       server does not help.\
@@ -82,16 +82,16 @@ enum Problem {
       "consul force-leave NAME".\
       """),
   PORT_UNREACHABLE(
-      "A port of a server cannot be used",
+      "A server port is unreachable or unusable",
       """
       Check that the server runs, and that firewalls and its advertise_addr let all agents reach \
-      the port. If the error concerns TLS, compare the certificates and authorities of both agents.\
+      the port. If the error concerns TLS, compare the certificates and CAs of both agents.\
       """),
   NO_SERVER_ANSWERS(
-      "No server answers the agent",
+      "The agent cannot reach any server",
       """
       Start the servers, or repair the network to their port 8300. If the error concerns TLS, \
-      compare the certificates and authorities of both agents.\
+      compare the certificates and CAs of both agents.\
       """),
   NETWORK_SLOW(
       "The network between agents is slow",
@@ -121,16 +121,16 @@ enum Problem {
       restart one with read_replica = true.\
       """),
   MEMORY_FULL(
-      "The memory of a server is nearly full",
+      "A server's memory is nearly full",
       """
-      At 100 % the cluster refuses writes. Delete data, or restart one server after the other with \
-      a larger heap, such as CONSUL_JAVA_OPTS=-Xmx8g.\
+      At 100 % the cluster refuses writes. Delete data, or do a rolling restart with a larger \
+      heap, such as CONSUL_JAVA_OPTS=-Xmx8g.\
       """),
   DISK_HUNG(
       "A disk hangs",
       """
-      Check the volume and the kernel's log on that machine. A stalled server returns by itself \
-      when its disk works.\
+      Check the volume and the kernel's log on that machine. A stalled server recovers \
+      automatically when its disk works.\
       """),
   DISK_FAILING(
       "A disk fails, or a data directory cannot be used",
@@ -139,13 +139,13 @@ enum Problem {
       "A disk is full or nearly full",
       "Free some space or enlarge the volume. A server with a full disk cannot store writes."),
   DISK_SLOW(
-      "The disk of a server is slow",
+      "A server's disk is slow",
       """
       Every write waits for the disks of a majority. Move the data directory to an SSD, or move \
       other programs off that disk.\
       """),
   SERVER_REPAIRING(
-      "A server is repairing damaged data",
+      "A server is repairing corrupt data",
       """
       Keep the other servers running until it has finished, and check its disk.\
       """),
@@ -156,7 +156,7 @@ enum Problem {
       restart would begin again.\
       """),
   DAMAGE_REPAIRED(
-      "A server has recently repaired damaged data",
+      "A server has recently repaired corrupt data",
       """
       Check its disk and its memory. Then move raft/damaged out of its data directory.\
       """),
@@ -164,10 +164,10 @@ enum Problem {
       "A certificate expires soon, has expired or cannot be read",
       """
       Replace its file and run "consul reload". For a certificate that the agent renews itself, \
-      its log says why that fails. "Rotate secrets" in the security guide covers all kinds.\
+      its log says why that fails. See "Rotate secrets" in the security reference.\
       """),
   CLOCK_SKEW(
-      "The clocks of agents differ",
+      "Agent clocks are out of sync",
       """
       Synchronize them with NTP. Each agent uses its own clock to decide whether tokens and \
       certificates have expired.\
@@ -202,8 +202,8 @@ enum Problem {
   NO_RECENT_SNAPSHOT(
       "There is no recent snapshot",
       """
-      Configure snapshot_agent on all servers and restart one after the other, or run "consul \
-      snapshot save" daily. Copy the files to another machine.\
+      Configure snapshot_agent on all servers and do a rolling restart, or run "consul snapshot \
+      save" daily. Copy the files to another machine.\
       """),
   SNAPSHOT_FAILED(
       "The last scheduled snapshot failed",
@@ -212,18 +212,18 @@ enum Problem {
       command failed, try that as the agent's user.\
       """),
   REMOTE_SCRIPTS(
-      "Everybody who reaches the API can run programs on a machine",
+      "Anyone who can reach the API can run programs on a machine",
       "Replace enable_script_checks by enable_local_script_checks."),
   NO_ACCESS_CONTROL(
-      "Everybody who reaches an agent can read and change all data",
+      "Anyone who can reach an agent can read and change all data",
       """
-      Start a new cluster with secure = true. For this one, follow "Enable access control" in the \
-      security guide.\
+      Start a new cluster with secure = true. For this one, follow "Enable ACLs in an existing \
+      cluster" in the security guide.\
       """),
   NO_ENCRYPTION(
       "Traffic between agents is not protected",
       """
-      Everybody who reaches the ports 8300 to 8302 can act as an agent. Follow "Encryption" in the \
+      Anyone who can reach ports 8300 to 8302 can act as an agent. Follow "Encryption" in the \
       operations guide.\
       """);
 

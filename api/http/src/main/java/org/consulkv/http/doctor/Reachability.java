@@ -118,7 +118,7 @@ final class Reachability {
 
   private static String failure(Link link) {
     if (link.callError().isEmpty()) {
-      return "it answers calls, but no gossip at " + link.probe().text("GossipAddress");
+      return "it responds to RPC, but not to gossip at " + link.probe().text("GossipAddress");
     }
     return link.callError()
         + (link.connects() ? "; it accepts connections, so its process may be paused" : "");
@@ -147,7 +147,7 @@ final class Reachability {
               + lost
               + " of "
               + link.probe().number("Attempts")
-              + " attempts to connect got no answer");
+              + " connection attempts timed out");
     } else if (millis >= SLOW_MILLIS) {
       report.add(
           WARNING,

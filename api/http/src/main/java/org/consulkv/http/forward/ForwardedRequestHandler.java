@@ -106,7 +106,8 @@ public final class ForwardedRequestHandler {
     ForwardedRequest request = ApiCalls.API.decodeRequest(encoded);
     if (encoded.length() - request.body().length() > maxHeadBytes) {
       throw new RpcException(
-          REFUSED, "the request's head is longer than this server's http_config.max_header_bytes");
+          REFUSED,
+          "the request headers are larger than this server's http_config.max_header_bytes");
     }
     RequestHandler call = open(request);
     Optional<EventLoop> ofFollower = loopOfFollower(request);
@@ -192,7 +193,8 @@ public final class ForwardedRequestHandler {
       return ApiCalls.API_STREAM.decodeRequest(
           LengthPrefixed.read(from, length -> memory.reserve(2L * length)));
     } catch (IOException e) {
-      throw new RpcException(REFUSED, "malformed request: its head is too long, or ends early", e);
+      throw new RpcException(
+          REFUSED, "malformed request: its headers are too large or truncated", e);
     }
   }
 

@@ -48,7 +48,7 @@ public final class KeyringRoutes {
         .takes(Parameter.RELAY_FACTOR)
         .documentsBody(ApiType.GOSSIP_KEY)
         .on("PUT", WRITE, request -> change(request, KeyringAction.USE))
-        .describe("useGossipKey", "Encrypt with an installed gossip key")
+        .describe("useGossipKey", "Change the primary gossip key")
         .takes(Parameter.RELAY_FACTOR)
         .documentsBody(ApiType.GOSSIP_KEY)
         .on("DELETE", WRITE, request -> change(request, KeyringAction.REMOVE))

@@ -178,7 +178,7 @@ public final class KvRoutes {
                 .at("/v1/kv-renew/{key}")
                 .with(Route.Trait.HEARTBEAT)
                 .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::renew)
-                .describe("renewKey", "Restart the time to live of a key", ApiType.BOOL)
+                .describe("renewKey", "Renew a key's TTL", ApiType.BOOL)
                 .takes(Parameter.TTL)
                 .documentsPermission("key:write"),
             routes
@@ -210,7 +210,7 @@ public final class KvRoutes {
                 .on("PUT", Guard.LEFT_TO_OPERATION, KvRoutes::purge)
                 .describe(
                     "purgeKey",
-                    "Remove the former values of a key from the history and from streams",
+                    "Erase the previous values of a key from the history and from streams",
                     ApiType.BOOL)
                 .documentsPermission("key:write", "operator:write"))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));

@@ -268,7 +268,7 @@ final class ClientExchange implements Exchange {
     } else {
       LOG.atWarn()
           .addKeyValue("address", client())
-          .log("closing HTTP connection: waiting requests with long heads use too much memory");
+          .log("closing HTTP connection: waiting requests with large headers use too much memory");
       ChannelWrites.close(connection.channel());
     }
   }

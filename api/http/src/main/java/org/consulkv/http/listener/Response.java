@@ -46,7 +46,7 @@ public final class Response {
   public static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
   private static final String NO_ROOM =
-      "too many long responses are being sent; ask for less, or again later";
+      "too many large responses are being sent; request less data, or try again later";
 
   private int status;
   private final HeaderLines headers = new HeaderLines(256);
@@ -186,7 +186,9 @@ public final class Response {
       return this;
     } catch (OutOfMemoryError e) {
       throw new ApiException(
-          ErrorKind.OVERLOADED, "no memory for this answer now; ask for less, or again later", e);
+          ErrorKind.OVERLOADED,
+          "no memory for this response; request less data, or try again later",
+          e);
     } finally {
       if (buffer != null) {
         buffer.release();

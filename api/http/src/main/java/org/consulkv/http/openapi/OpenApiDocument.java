@@ -124,7 +124,7 @@ final class OpenApiDocument {
       case OPEN -> "Needs no permission.";
       case REQUIRED -> "Needs the permission `" + route.documentedPermission(method) + "`.";
       case FILTERED -> "Returns only what the token may read.";
-      case ENDPOINT -> "Needs permissions for what the request concerns.";
+      case ENDPOINT -> "Needs permissions for the resources in the request.";
     };
   }
 

@@ -76,13 +76,13 @@ public record LoadRoutes(
         .onBlockingGet(
             Guard.LEFT_TO_OPERATION,
             request -> reading.answer(request, new LoadOperations.Limits(), LIMITS))
-        .describe("listTokenLimits", "List the rate limits of tokens", ApiType.TOKEN_LIMIT.list())
+        .describe("listTokenLimits", "List the per-token rate limits", ApiType.TOKEN_LIMIT.list())
         .documentsPermission("operator:read");
     routes
         .at("/v1/operator/token-limit/{accessor}")
         .with(Route.Trait.FOR_OPERATORS)
         .on("PUT", Guard.OPERATOR_WRITE, LoadRoutes::setLimit)
-        .describe("setTokenLimit", "Limit the rate of a token's requests", ApiType.BOOL)
+        .describe("setTokenLimit", "Set the rate limit of a token", ApiType.BOOL)
         .documentsBody(ApiType.TOKEN_RATE)
         .on(
             "DELETE",

@@ -60,7 +60,8 @@ public record OperatorRoutes(ReadHandler reading) {
         .with(Route.Trait.LONG_RUNNING)
         .with(Route.Trait.FOR_OPERATORS)
         .on("POST", Guard.LEFT_TO_OPERATION, OperatorRoutes::transferLeader)
-        .describe("transferLeader", "Make another server the leader", ApiType.LEADER_TRANSFER)
+        .describe(
+            "transferLeader", "Transfer leadership to another server", ApiType.LEADER_TRANSFER)
         .takes(Parameter.ID)
         .documentsPermission("operator:write")
         // Consul 1.10 does not have this endpoint, and later releases do not support GET.
@@ -84,7 +85,7 @@ public record OperatorRoutes(ReadHandler reading) {
             Guard.of("operator:read", _ -> AutopilotOperations.READ),
             query(new AutopilotOperations.Configuration(), AutopilotJson.CONFIG))
         .describe(
-            "readAutopilot", "Read the settings of autopilot", ApiType.AUTOPILOT_CONFIGURATION)
+            "readAutopilot", "Read the autopilot configuration", ApiType.AUTOPILOT_CONFIGURATION)
         .takes(Parameter.STALE, Parameter.CONSISTENT)
         .on(
             "PUT",

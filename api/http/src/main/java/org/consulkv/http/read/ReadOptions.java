@@ -183,7 +183,7 @@ public record ReadOptions(
   /// The options as the headers of a response from the cache report them.
   ReadOptions answered(ViewAnswer<?> answer) {
     CacheStatus status = isCached() && !answer.wasKnown() ? CacheStatus.MISS : cached;
-    // The headers of the streaming backend would hide the age of a last known answer.
+    // The headers of the streaming backend would hide the age of a stale answer.
     boolean isStreamed = streams && answer.source() != ViewAnswer.Source.LAST_KNOWN;
     return new ReadOptions(
             consistency,

@@ -26,7 +26,7 @@ public final class ApiErrors {
       case LogException log -> new ApiException(kind(log), message(log), log);
       case RuntimeException other
           when other.getCause() instanceof IOException disk && FileErrors.isOfDisk(disk) -> {
-        LOG.error("HTTP request failed with an error of the disk", other);
+        LOG.error("HTTP request failed with a disk error", other);
         yield new ApiException(ErrorKind.STORAGE, describe(disk), other);
       }
       default -> {

@@ -35,7 +35,7 @@ public enum Parameter {
   CHANGES(
       "changes",
       FLAG,
-      "In a stream, sends each instance that comes, changes or goes instead of whole results."),
+      "In a stream, sends each added, changed or removed instance instead of full results."),
   CHECK(
       "check",
       STRING,
@@ -60,10 +60,9 @@ public enum Parameter {
   DETAILS(
       "details",
       FLAG,
-      "Adds the time to live and the fencing number; reads also add the health of keys with"
-          + " checks."),
+      "Adds the TTL and the fencing number; reads also add the status of health-checked keys."),
   DETAILS_HEALTH("details", FLAG, "Adds Since, ChangeCount, Flapping and Changes to each check."),
-  ENABLE("enable", BOOL, "Whether maintenance begins or ends."),
+  ENABLE("enable", BOOL, "Whether to enable or disable maintenance mode."),
   EXPANDED("expanded", BOOL, "Adds the policies and roles of the token."),
   EXPECT_BODY(
       "expect-body",
@@ -78,8 +77,7 @@ public enum Parameter {
   FILTER("filter", STRING, "Only results that match this expression."),
   FILTER_KEYS("filter", STRING, "Only keys that match this expression."),
   FLAGS("flags", UINT64, "A number that is stored with the value."),
-  FORCE(
-      "force", BOOL, "Restores a snapshot of HashiCorp Consul even if protections would be lost."),
+  FORCE("force", BOOL, "Restores a Consul snapshot even if protections would be lost."),
   FORMAT_HEALTH("format", STRING, "\"text\" for only the status."),
   FORMAT_METRICS("format", STRING, "\"prometheus\" for that text format."),
   FORMAT_SNAPSHOT(
@@ -88,10 +86,7 @@ public enum Parameter {
       "\"consul\" for a file that HashiCorp Consul can restore, or as in \"consul-1.7\" for a"
           + " release before 1.10; with the suffix \"-detached\" if it is not in the pool yet."),
   GLOBAL("global", BOOL, "Adds all other datacenters."),
-  GRACE(
-      "grace",
-      STRING,
-      "The time after binding in which failures of the key's own check do not count."),
+  GRACE("grace", STRING, "The grace period in which failures of the key's own check are ignored."),
   GRPC(
       "grpc",
       STRING,
@@ -107,8 +102,7 @@ public enum Parameter {
   ID("id", STRING, "The server's id."),
   IGNORE("ignore", STRING.list(), "Leaves out the findings with this ID."),
   INDEX("index", UINT64, "Waits for a result that is newer than this X-Consul-Index."),
-  INTERVAL(
-      "interval", STRING, "The time between two runs of the key's own check; \"10s\" by default."),
+  INTERVAL("interval", STRING, "The interval of the key's own check; \"10s\" by default."),
   KEYS("keys", FLAG, "Returns only the names of the keys below the prefix."),
   KIND("kind", STRING, "The kind of the service; empty for an ordinary one."),
   LEADER("leader", FLAG, "Ignores discovery_max_stale."),
@@ -161,9 +155,7 @@ public enum Parameter {
       STRING,
       "A regular expression that the response body of the HTTP check must not match."),
   RELAY_FACTOR(
-      "relay-factor",
-      INT,
-      "Through how many other members, from 0 to 5, each one also sends its answer."),
+      "relay-factor", INT, "The number of other members, from 0 to 5, that relay each response."),
   RELEASE("release", STRING, "Releases the lock of this session."),
   REPLACE_EXISTING_CHECKS(
       "replace-existing-checks",
@@ -181,15 +173,15 @@ public enum Parameter {
       "separator",
       STRING,
       "Cuts each key after the first occurrence of this text below the prefix."),
-  SEPERATOR("seperator", STRING, "The former spelling of separator."),
-  SEPERATOR_HEALTH("seperator", STRING, "The former spelling of separator."),
+  SEPERATOR("seperator", STRING, "The deprecated spelling of separator."),
+  SEPERATOR_HEALTH("seperator", STRING, "The deprecated spelling of separator."),
   SERVICE("service", STRING, "Only to nodes with a service that matches this regular expression."),
   SERVICENAME("servicename", STRING, "Only those with the identity of this service."),
   SERVICE_MAINTENANCE(
       "service", STRING, "The ID of an instance on the node; without it, the whole node."),
   SOURCE("source", STRING, "The name of the source service."),
   SOURCE_TYPE("source-type", STRING, "The type of the source: \"consul\"."),
-  STALE("stale", FLAG, "Lets any server answer from its own state, also without a leader."),
+  STALE("stale", FLAG, "Allows a stale read from any server, even without a leader."),
   STATUS("status", STRING, "\"passing\" (the default), \"warning\" or \"critical\"."),
   TAG("tag", STRING.list(), "Only instances with all of these tags."),
   TAG_EVENT("tag", STRING, "With service: only where a tag matches this regular expression."),
@@ -198,9 +190,9 @@ public enum Parameter {
       STRING,
       "Gives the key its own TCP check of this address. {value} in place of HOST:PORT stands for"
           + " the key's value."),
-  TIMEOUT("timeout", STRING, "The time limit for one run of the key's own check."),
+  TIMEOUT("timeout", STRING, "The timeout of the key's own check."),
   TLS_SKIP_VERIFY("tls-skip-verify", BOOL, "Accepts any certificate in the key's own check."),
-  TRY_TLS("try-tls", FLAG, "Also calls the servers of Consul with this server's TLS settings."),
+  TRY_TLS("try-tls", FLAG, "Also calls the Consul servers with this server's TLS settings."),
   TTL("ttl", STRING, "The time to live, such as \"30s\"."),
   VALUES("values", FLAG, "Also searches the values."),
   WAIT(

@@ -41,10 +41,7 @@ public final class SessionRoutes {
                 .with(Route.Trait.HEARTBEAT)
                 .timedAs(SampleMetric.SESSION_RENEW)
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::renew)
-                .describe(
-                    "renewSession",
-                    "Restart the time to live of a session",
-                    ApiType.SESSION.list()),
+                .describe("renewSession", "Renew a session", ApiType.SESSION.list()),
             routes
                 .at("/v1/session/info/{id}")
                 .onBlockingGet(Guard.FILTERED, this::info)

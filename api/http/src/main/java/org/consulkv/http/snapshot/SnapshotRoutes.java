@@ -33,7 +33,7 @@ public record SnapshotRoutes(ReadHandler reading, Path spool) {
         .takes(Parameter.STALE, Parameter.FORMAT_SNAPSHOT)
         .documentsHeader("X-Consul-Index")
         .on("PUT", Guard.ACL_WRITE, this::restore)
-        .describe("restoreSnapshot", "Replace the state by a snapshot")
+        .describe("restoreSnapshot", "Restore the state from a snapshot")
         .takes(Parameter.FORCE)
         .documentsBody(ApiType.BYTES)
         .with(Route.Trait.STREAMS_BODY);

@@ -77,7 +77,7 @@ class ResponseTest {
       Response write = Response.of(200).reportsWrite(true).longBody(out -> out.write(7));
 
       assertThat(read.status()).isEqualTo(503);
-      assertThat(read.takeBody()).asString().startsWith("too many long responses");
+      assertThat(read.takeBody()).asString().startsWith("too many large responses");
       assertThat(write.takeBody(1).orElseThrow()).containsExactly(7);
     } finally {
       full.end();

@@ -24,7 +24,7 @@ public record XmlElement(Element element) {
       return new XmlElement(
           parser.parse(new InputSource(new StringReader(text))).getDocumentElement());
     } catch (ParserConfigurationException | SAXException e) {
-      throw new IOException("the answer is not XML", e);
+      throw new IOException("the response is not XML", e);
     }
   }
 

@@ -361,7 +361,7 @@ final class StreamExchanges {
 
     @Override
     String closedEarlyReason() {
-      return "closed without an answer; check that both agents have the same gossip key (encrypt)";
+      return "closed without a response; check that both agents have the same gossip key (encrypt)";
     }
 
     @Override

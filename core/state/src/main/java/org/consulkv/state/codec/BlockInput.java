@@ -109,7 +109,7 @@ public final class BlockInput {
     int length = head.getInt();
     int expected = head.getInt();
     if (length < 0 || length > MAX_BLOCK_BYTES) {
-      throw new IOException("the snapshot is damaged: invalid block length " + length);
+      throw new IOException("the snapshot is corrupt: invalid block length " + length);
     }
     if (length > limitBytes) {
       throw new IOException("a block of " + length + " bytes is too large for this server's heap");
@@ -122,7 +122,7 @@ public final class BlockInput {
     CRC32C checksum = new CRC32C();
     checksum.update(buffer, 0, length);
     if ((int) checksum.getValue() != expected) {
-      throw new IOException("the snapshot is damaged: checksum mismatch");
+      throw new IOException("the snapshot is corrupt: checksum mismatch");
     }
     return length;
   }

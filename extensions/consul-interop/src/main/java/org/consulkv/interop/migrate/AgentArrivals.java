@@ -36,8 +36,8 @@ final class AgentArrivals {
     print();
     if (all && arrived > 0 && pausedNanos.isPresent()) {
       terminal.print(
-          "Clients saw the pause until their agent arrived, plus their own delay before a retry."
-              + " An idle agent arrives late, which delays no client.");
+          "Clients saw the pause until their agent reconnected, plus their own retry delay. An idle"
+              + " agent reconnects late, which delays no client.");
     }
     awaited.stream()
         .limit(NAMED_AGENTS)
@@ -61,7 +61,7 @@ final class AgentArrivals {
   }
 
   private void print() {
-    String count = "Agents that have arrived: " + arrived + " of " + (arrived + awaited.size());
+    String count = "Agents that have reconnected: " + arrived + " of " + (arrived + awaited.size());
     terminal.print(
         pausedNanos.isPresent()
             ? count + ", " + Requests.since(pausedNanos.getAsLong()) + " after the pause began"

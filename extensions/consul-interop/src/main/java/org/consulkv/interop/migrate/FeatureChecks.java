@@ -30,7 +30,7 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
   void releases(JsonObject status) {
     checks.require(
         status.has("Releases"), "the new servers do not report Consul's releases; upgrade them");
-    terminal.print("Agents of Consul in the pool, with its servers:");
+    terminal.print("Consul agents in the pool, including servers:");
     for (JsonObject group : status.objects("Releases")) {
       String release = group.text("Release");
       long count = group.number("Count");
@@ -87,7 +87,7 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
         throw response.unexpected();
       }
       if (response.header("X-Consul-Results-Filtered-By-ACLs").equals("true")) {
-        throw new ClientError("access control has filtered the list");
+        throw new ClientError("ACLs have filtered the list");
       }
       JsonObject.objectsOf(response.json())
           .forEach(peering -> refuse(ConsulFeature.PEERING, peering.text("Name")));

@@ -83,8 +83,7 @@ final class Follower {
     if (hasAccessControl(source, "old cluster in CONSUL_FROM_TOKEN")
         && !hasAccessControl(target, "new cluster in CONSUL_HTTP_TOKEN")) {
       throw new CommandError(
-          "The old cluster uses access control; enable it in the new one, or anybody could read the"
-              + " copy");
+          "The old cluster uses ACLs; enable them in the new one, or anyone could read the copy");
     }
     overwriting = overwrite;
     if (!overwrite && hasData(target)) {

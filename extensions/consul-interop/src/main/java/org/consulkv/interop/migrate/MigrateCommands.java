@@ -21,6 +21,6 @@ public final class MigrateCommands implements CommandExtension {
 
   @Override
   public Map<String, String> groups() {
-    return Map.of("migrate", "Moves the data of a running Consul cluster to consul-kv");
+    return Map.of("migrate", "Migrates a running Consul cluster to consul-kv");
   }
 }

@@ -31,9 +31,9 @@ final class MigrateFollow extends ClientCommand {
       flags.string("from", "ADDRESS", "Agent to copy from, written like -http-addr; required");
   private final SourceFlags source = new SourceFlags(flags);
   private final Flag interval =
-      flags.declare("interval", FlagKind.DURATION, "10s", "Time between two checks for changes");
+      flags.declare("interval", FlagKind.DURATION, "10s", "Polling interval for changes");
   private final Flag timeout =
-      flags.declare("timeout", FlagKind.DURATION, "5m", "Time limit for each request");
+      flags.declare("timeout", FlagKind.DURATION, "5m", "Timeout for each request");
   private final Flag overwrite =
       flags.toggle(
           "overwrite", "Lets the first copy discard data that the new cluster already has");
@@ -55,8 +55,8 @@ final class MigrateFollow extends ClientCommand {
         "consul migrate follow -from=ADDRESS [options]",
         "Keeps copying a Consul cluster into this one until you switch",
         """
-        Replaces the state of the new cluster (-http-addr) by that of the old one
-        (-from), and again whenever the old one has changed. The token for the old
+        Copies the state of the old cluster (-from) over the state of the new one
+        (-http-addr), and again whenever the old one has changed. The token for the old
         cluster comes from -from-token-file, or else from CONSUL_FROM_TOKEN.
 
         While the command runs, you can type:

@@ -25,20 +25,19 @@ import org.consulkv.cli.process.ChildProcess;
 final class MigrateSwitch extends ClientCommand {
 
   private final Flag from =
-      flags.string("from", "ADDRESSES", "HTTP APIs of all servers of Consul, separated by commas");
+      flags.string("from", "ADDRESSES", "HTTP APIs of all Consul servers, separated by commas");
   private final SourceFlags source = new SourceFlags(flags);
   private final Flag stopCommand =
-      flags.string("stop-command", "COMMAND", "Shell command that stops one server of Consul");
+      flags.string("stop-command", "COMMAND", "Shell command that stops one Consul server");
   private final Flag dryRun = flags.toggle("dry-run", "Only runs the checks");
-  private final Flag back = flags.toggle("back", "Returns to the servers of Consul");
+  private final Flag back = flags.toggle("back", "Rolls back to the Consul servers");
   private final Flag overwrite =
       flags.toggle("overwrite", "Discards data that the new servers already have");
   private final Flag force =
-      flags.toggle("force", "Imports the state of Consul even if that could widen access");
+      flags.toggle("force", "Imports Consul's state even if that could widen access");
   private final Flag keepKey = flags.toggle("keep-key", "Does not change the gossip key");
   private final Flag timeout =
-      flags.declare(
-          "timeout", FlagKind.DURATION, "5m", "Time limit for each request and each wait");
+      flags.declare("timeout", FlagKind.DURATION, "5m", "Timeout for each request and each wait");
 
   private MigrateSwitch() {
     super(RequestScope.AGENT);
@@ -53,13 +52,13 @@ final class MigrateSwitch extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul migrate switch -from=ADDRESSES [options]",
-        "Replaces the servers of Consul while its client agents keep running",
+        "Replaces the Consul servers while their client agents keep running",
         """
-        Checks both kinds of servers, has those of Consul (-from) stopped one by one,
-        copies their state to the new ones (-http-addr), shows these to the agents, and
-        changes the gossip key. The token for Consul comes from -from-token-file, or
-        else from CONSUL_FROM_TOKEN. The new servers need consul_clients.enabled, and
-        must have joined Consul's pool. Begin with -dry-run.
+        Checks the old and new servers, stops the Consul servers (-from) one by one,
+        copies their state to the new servers (-http-addr), announces those to the
+        agents, and rotates the gossip key. The token for Consul comes from
+        -from-token-file, or else from CONSUL_FROM_TOKEN. The new servers need
+        consul_clients.enabled, and must have joined Consul's pool. Begin with -dry-run.
 
         The stop command finds the server's node name in CONSUL_SERVER_NAME, and its IP
         address in CONSUL_SERVER_ADDR. Without one, you are asked to stop each server. A
@@ -92,7 +91,7 @@ final class MigrateSwitch extends ClientCommand {
     var ours = new NewServers(client.withTimeout(limit), token);
     JsonObject status =
         explained(
-            "-http-addr must name a server of consul-kv that has a leader, and CONSUL_HTTP_TOKEN a"
+            "-http-addr must name a consul-kv server that has a leader, and CONSUL_HTTP_TOKEN a"
                 + " management token of it",
             ours::status);
     String mode = status.text("Mode");
@@ -156,7 +155,7 @@ final class MigrateSwitch extends ClientCommand {
         .map(address ->
             explained(
                 address
-                    + " must be a server of Consul, and CONSUL_FROM_TOKEN a management token of it",
+                    + " must be a Consul server, and CONSUL_FROM_TOKEN a management token of it",
                 () ->
                     OldServer.at(
                         source

@@ -37,8 +37,8 @@ final class OldCluster {
             .findFirst()
             .orElseThrow(() ->
                 new CommandError(
-                    "None of the servers in -from is the leader. Start all servers of Consul, and"
-                        + " name them all."));
+                    "None of the servers in -from is the leader. Start all Consul servers, and name"
+                        + " them all."));
   }
 
   OldServer leader() {

@@ -32,7 +32,7 @@ record OldServer(Client api, JsonObject self) {
   static OldServer at(Client api) {
     var server = new OldServer(api, Requests.object(api.get("/v1/agent/self")));
     if (!server.self.object("Config").isTrue("Server")) {
-      throw new CommandError(server.name() + " is a client agent; name the servers of Consul");
+      throw new CommandError(server.name() + " is a client agent; name the Consul servers");
     }
     return server;
   }
@@ -82,7 +82,7 @@ record OldServer(Client api, JsonObject self) {
     JsonObject tls = config.has("CertFile") ? config : config.object("TLS").object("InternalRPC");
     boolean acls = config.isTrue("ACLsEnabled");
     if (!tls.has("CertFile") || (acls && !acl.has("ACLDefaultPolicy"))) {
-      throw new CommandError(name() + " does not report its settings for TLS and access control");
+      throw new CommandError(name() + " does not report its TLS and ACL settings");
     }
     String datacenter = self.object("Config").text("Datacenter");
     String primary = config.text("PrimaryDatacenter");

@@ -146,11 +146,10 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
           terminal.print("Stopped " + server.name());
         };
     terminal.print(
-        "If this command ends before it prints \"Switched\", read Mode in GET "
+        "If this command exits before it prints \"Switched\", read Mode in GET "
             + NewServers.PATH
             + " of a new server. If it is serving, run the command again. If it is standby, send"
-            + " PUT there with ?mode=standby, and start all servers of Consul, which have all"
-            + " data.");
+            + " PUT there with ?mode=standby, and start all Consul servers, which have all data.");
     rehearse(old, force);
     try (FileChannel file = TemporaryFile.open()) {
       old.stopFollowers(stop.andThen(_ -> ours.announceStopped()));
@@ -213,7 +212,7 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
   /// @param pausedNanos when the pause began; empty if an earlier command has switched
   /// @return whether all agents have arrived
   boolean finish(boolean changeKey, OptionalLong pausedNanos) {
-    terminal.print("If this command ends early from here on, run it again. Do not start Consul.");
+    terminal.print("If this command exits early from here on, run it again. Do not start Consul.");
     requireNoOldServer();
     ours.announceStopped();
     boolean arrived = new AgentArrivals(ours, terminal, pausedNanos).await(limit);
@@ -239,8 +238,7 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
           "Warning: no new gossip key keeps Consul's servers out. Disable their services, and move"
               + " their data directories away.");
     }
-    terminal.print(
-        "Let retry_join of all agents name the new servers, before one of them restarts.");
+    terminal.print("Set retry_join to the new servers on all agents before any of them restarts.");
     return arrived;
   }
 
@@ -248,9 +246,7 @@ record Switch(NewServers ours, Terminal terminal, Duration limit) {
     List<String> running = ours.runningOldServers();
     if (!running.isEmpty()) {
       throw new CommandError(
-          "Servers of Consul are alive in the pool: "
-              + running
-              + ". Stop them, and run this again");
+          "Consul servers are alive in the pool: " + running + ". Stop them, and run this again");
     }
   }
 

@@ -22,11 +22,10 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
   void check() throws IOException {
     JsonObject status = ours.status();
     var checks = new SwitchChecks(old, ours.api(), status);
-    checks.require(
-        !status.text("Mode").equals("standby"), "the servers of consul-kv are in standby");
+    checks.require(!status.text("Mode").equals("standby"), "the consul-kv servers are in standby");
     checks.require(
         status.objects("ConsulServers").isEmpty(),
-        "servers of Consul are in the pool; start them with another gossip key");
+        "Consul servers are in the pool; start them with another gossip key");
     List<String> named = old.stream().map(OldServer::name).toList();
     for (JsonObject member : Requests.objects(leader().api().get("/v1/agent/members"))) {
       checks.require(
@@ -63,7 +62,7 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
     List<JsonObject> servers = ours.status().objects("Servers");
     Client leader = leader().api();
     terminal.print(
-        "If this command ends before it prints \"Restored\", run it again, or resume with PUT "
+        "If this command exits before it prints \"Restored\", run it again, or resume with PUT "
             + NewServers.PATH
             + "?mode=serving.");
     long pausedNanos = System.nanoTime();
@@ -73,8 +72,8 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
       Requests.upload(leader.put("/v1/snapshot"), file);
     }
     terminal.print(
-        "Restored the state in Consul. If this command ends early, finish as the page \"Migration"
-            + " in detail\" says under \"Return to Consul's servers\".");
+        "Restored the state in Consul. If this command exits early, finish as the page \"Migration"
+            + " reference\" says under \"Roll back a switch\".");
     Client consul = token.isEmpty() ? leader : leader.withToken(token);
     for (String key : keys) {
       Requests.changeKey(consul, "POST", key, limit);
@@ -90,8 +89,8 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
       Requests.send(
           consul.put("/v1/catalog/deregister"), new JsonObject().put("Node", server.text("Node")));
     }
-    terminal.print("The servers of consul-kv leave the pool and stop");
+    terminal.print("The consul-kv servers leave the pool and stop");
     terminal.print(
-        "Let retry_join of all agents name Consul's servers, before one of them restarts.");
+        "Set retry_join to the Consul servers on all agents before any of them restarts.");
   }
 }

@@ -53,7 +53,7 @@ final class SwitchChecks {
     require(
         status.number("OwnClients") == 0,
         status.number("OwnClients")
-            + " client agents of consul-kv are in the pool, and cannot use Consul's servers");
+            + " consul-kv client agents are in the pool, and cannot use Consul's servers");
     old.stream()
         .filter(OldServer::usesAutoConfig)
         .forEach(server -> refuse("auto_config is not supported; use auto_encrypt", server.name()));

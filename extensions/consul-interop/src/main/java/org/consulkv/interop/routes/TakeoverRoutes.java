@@ -85,12 +85,10 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         .with(Route.Trait.FOR_OPERATORS)
         .on("GET", Guard.OPERATOR_READ, this::status)
         .describe(
-            "readConsulClients",
-            "Read whether the agents of Consul use these servers",
-            ApiType.OBJECT)
+            "readConsulClients", "Read whether the Consul agents use these servers", ApiType.OBJECT)
         .takes(Parameter.TRY_TLS)
         .on("PUT", Guard.OPERATOR_WRITE, this::choose)
-        .describe("setConsulClientsMode", "Show the servers to the agents of Consul, or hide them")
+        .describe("setConsulClientsMode", "Show the servers to the Consul agents, or hide them")
         .takes(Parameter.MODE)
         .on("DELETE", Guard.OPERATOR_WRITE, this::retire)
         .describe("retireServers", "Make all paused servers leave the pool and stop");
@@ -98,7 +96,7 @@ public record TakeoverRoutes(Optional<Takeover> takeover) {
         .at("/v1/operator/consul-clients/stopped")
         .with(Route.Trait.FOR_OPERATORS)
         .on("PUT", Guard.OPERATOR_WRITE, this::announceStopped)
-        .describe("announceStoppedServers", "Declare the stopped servers of Consul failed");
+        .describe("announceStoppedServers", "Declare the stopped Consul servers failed");
   }
 
   private void status(ApiRequest request) {

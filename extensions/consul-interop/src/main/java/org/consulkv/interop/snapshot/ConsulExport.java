@@ -186,7 +186,7 @@ public final class ConsulExport {
       if (rows > 0 && table == CaTable.TABLE) {
         report.omit(
             "roots of auto_encrypt for agents of consul-kv",
-            "Consul certifies its agents with the authority for services",
+            "Consul signs agent certificates with the service CA",
             rows);
       } else if (rows > 0 && table == ExpiryTables.DEADLINES) {
         report.omit("TTLs of keys", "the keys are saved, but never expire in Consul", rows);

@@ -49,7 +49,7 @@ public record ConsulFormat(KeyEncryption encryption) implements ForeignFormat {
     LOG.atWarn()
         .addKeyValue("count", count)
         .addKeyValue("omitted", what)
-        .log("part of the snapshot of Consul was not restored");
+        .log("part of the Consul snapshot was not restored");
   }
 
   /// @param force whether to accept [ConversionReport#lostProtections]
@@ -73,7 +73,7 @@ public record ConsulFormat(KeyEncryption encryption) implements ForeignFormat {
       return Optional.of(report);
     } catch (IOException e) {
       throw new ApiException(
-          ErrorKind.REFUSED, "failed to convert the snapshot of Consul: " + e.getMessage(), e);
+          ErrorKind.REFUSED, "failed to convert the Consul snapshot: " + e.getMessage(), e);
     }
   }
 }

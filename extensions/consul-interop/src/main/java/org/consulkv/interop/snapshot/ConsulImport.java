@@ -327,7 +327,7 @@ public final class ConsulImport {
       if (nodes.contains(FoldedName.fold(row.node())) && row.coordinate().isValid()) {
         include("coordinates", CoordinateTable.TABLE, row);
       } else {
-        report.omit("coordinates", "they are invalid, or their node is not taken over");
+        report.omit("coordinates", "they are invalid, or their node is not imported");
       }
     }
   }
@@ -358,7 +358,7 @@ public final class ConsulImport {
       report.omit("locked keys", "they are deleted with their session");
       out.row(KvTable.TOMBSTONES, new KvTable.Tombstone(entry.key(), newIndex));
     } else {
-      report.omit("locks", "their session is not taken over; clients must acquire them again");
+      report.omit("locks", "their session is not imported; clients must acquire them again");
       include(
           "keys",
           KvTable.TABLE,

@@ -188,15 +188,15 @@ public final class ConsulAgentMonitor implements AutoCloseable {
                 .addKeyValue("node", agent.node())
                 .addKeyValue("error", agent.reason())
                 .log(
-                    "an agent of HashiCorp Consul is not supported, and may work incorrectly;"
-                        + " change its release, or deregister the proxy"));
+                    "a Consul agent is not supported, and may work incorrectly; change its release,"
+                        + " or deregister the proxy"));
     if (stranded > 0 && findings.strandedAgents() == 0) {
       LOG.atWarn()
           .addKeyValue("agents", stranded)
           .addKeyValue("request", ModeController.SERVE_REQUEST)
           .log(
-              "client agents of HashiCorp Consul have no server, because this one stands by; if"
-                  + " there are no servers of Consul to take the data from, send this request");
+              "Consul client agents have no server, because this one is in standby; if there are no"
+                  + " Consul servers to take the data from, send this request");
     }
     known = found;
     findings =

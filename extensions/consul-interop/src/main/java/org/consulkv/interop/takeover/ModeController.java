@@ -112,8 +112,8 @@ public final class ModeController implements AutoCloseable {
             .orElse(new ModeChoice(0, standby ? Mode.STANDBY : former.orElse(Mode.SERVING)));
     if (!standby && decision.equals(new ModeChoice(0, Mode.STANDBY))) {
       LOG.warn(
-          "this server stays in standby, because it has found a server of HashiCorp Consul"
-              + " before; run \"consul migrate switch\", or set the mode serving");
+          "this server stays in standby, because it has found a Consul server before; run \"consul"
+              + " migrate switch\", or set the mode serving");
     }
   }
 
@@ -134,8 +134,8 @@ public final class ModeController implements AutoCloseable {
       LOG.atInfo()
           .addKeyValue("request", SERVE_REQUEST)
           .log(
-              "this server stands by, so the client agents of HashiCorp Consul do not use it; run"
-                  + " \"consul migrate switch\" or, in a new datacenter, send this request");
+              "this server is in standby, so Consul's client agents do not use it; run \"consul"
+                  + " migrate switch\" or, in a new datacenter, send this request");
     }
     servers.onChange(this::updateSoon);
     cluster.onMember(event -> {
@@ -350,8 +350,8 @@ public final class ModeController implements AutoCloseable {
       // An outage of Consul's servers must not show these, which lack the data.
       decision = new ModeChoice(0, Mode.STANDBY);
       LOG.error(
-          "a server of HashiCorp Consul runs in the pool, so this server changes to standby; run"
-              + " \"consul migrate switch\", or stop that server and set the mode serving");
+          "a Consul server runs in the pool, so this server changes to standby; run \"consul"
+              + " migrate switch\", or stop that server and set the mode serving");
       update();
     }
     List<ConsulServer> running =
@@ -362,8 +362,8 @@ public final class ModeController implements AutoCloseable {
             .addKeyValue("server", server.node())
             .addKeyValue("address", server.address())
             .log(
-                "a server of HashiCorp Consul runs in the pool, and its agents may read outdated"
-                    + " data; stop it and change the gossip key");
+                "a Consul server runs in the pool, and its agents may read stale data; stop it and"
+                    + " change the gossip key");
       }
     }
     conflicts = running.stream().map(ConsulServer::node).toList();

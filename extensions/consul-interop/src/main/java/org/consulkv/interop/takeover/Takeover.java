@@ -178,7 +178,7 @@ public record Takeover(
     if (!running.isEmpty()) {
       throw new ApiException(
           ErrorKind.CONFLICT,
-          "servers of HashiCorp Consul are alive in the pool: " + String.join(", ", running));
+          "Consul servers are alive in the pool: " + String.join(", ", running));
     }
     try {
       modeController.choose(mode);

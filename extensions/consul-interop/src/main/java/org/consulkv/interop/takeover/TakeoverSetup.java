@@ -37,7 +37,7 @@ public final class TakeoverSetup {
         .writes()
         .pauseWhile(
             () -> modes.mode() == Mode.PAUSED,
-            "writes are paused for the switch to the servers of Consul");
+            "writes are paused for the switch to the Consul servers");
     modes.onHandover(server.capability(Sessions.class)::suspendExpiry);
   }
 

@@ -21,14 +21,11 @@ final class AuthMethodWrite extends AclWriteCommand {
   private final Flag type =
       flags.string("type", "TYPE", "One of aws-iam, jwt, kubernetes, oidc; required for create");
   private final Flag description =
-      flags.string("description", "TEXT", "Note for people who read the auth method");
-  private final Flag displayName = flags.string("display-name", "TEXT", "Name to show to people");
+      flags.string("description", "TEXT", "Description of the auth method");
+  private final Flag displayName = flags.string("display-name", "TEXT", "Display name");
   private final Flag maxTokenTtl =
       flags.declare(
-          "max-token-ttl",
-          FlagKind.DURATION,
-          "",
-          "Makes the tokens of logins expire after this time");
+          "max-token-ttl", FlagKind.DURATION, "", "Lifetime of the tokens that logins create");
   private final Flag locality =
       flags.string(
           "token-locality",
@@ -38,10 +35,10 @@ final class AuthMethodWrite extends AclWriteCommand {
       flags.string(
           "config", "JSON", "Settings of the type: a JSON object, @FILE, or - for standard input");
   private final Flag host =
-      flags.string("kubernetes-host", "URL", "API server that verifies the tokens of pods");
+      flags.string("kubernetes-host", "URL", "Kubernetes API server that verifies pod tokens");
   private final Flag certificate =
       flags.string(
-          "kubernetes-ca-cert", "PEM", "Authority of that API server: the text, @FILE or -");
+          "kubernetes-ca-cert", "PEM", "CA certificate of that API server: the text, @FILE or -");
   private final Flag account =
       flags.string(
           "kubernetes-service-account-jwt", "JWT", "Credential for requests to that API server");
@@ -52,7 +49,8 @@ final class AuthMethodWrite extends AclWriteCommand {
     noMerge =
         creates
             ? null
-            : flags.toggle("no-merge", "Clears the fields that you do not give, except the type");
+            : flags.toggle(
+                "no-merge", "Clears the fields that you do not specify, except the type");
   }
 
   @Override
@@ -63,9 +61,9 @@ final class AuthMethodWrite extends AclWriteCommand {
           "Creates or replaces an auth method",
           """
           An auth method verifies identities from another system for "consul login". A
-          login succeeds only if one of its binding rules applies.
-          A method with the same name loses all settings that are not given again, and
-          keeps its binding rules. "consul acl auth-method update" changes single ones.
+          login succeeds only if one of its binding rules applies. A method with the same
+          name loses all settings that are not given again, and keeps its binding rules.
+          "consul acl auth-method update" changes individual settings.
           """,
           "consul acl auth-method create -name=ci -type=jwt -config=@ci.json -max-token-ttl=1h");
     }

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `consul acl binding-rule create` and `update`.
 final class BindingRuleWrite extends AclWriteCommand {
-  private final Flag description =
-      flags.string("description", "TEXT", "Note for people who read the rule");
+  private final Flag description = flags.string("description", "TEXT", "Description of the rule");
   private final Flag bindType =
       flags
           .string("bind-type", "TYPE", "One of service, node, role, policy and templated-policy")

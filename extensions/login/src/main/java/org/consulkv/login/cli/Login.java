@@ -42,7 +42,7 @@ final class Login extends ClientCommand {
           .byDefault("localhost:8550");
 
   private final Flag aws =
-      flags.toggle("aws-auto-bearer-token", "Proves your identity with credentials of AWS");
+      flags.toggle("aws-auto-bearer-token", "Proves your identity with AWS credentials");
   private final Flag awsEntity =
       flags.toggle(
           "aws-include-entity", "Lets servers read the path and tags of your role or user");
@@ -50,7 +50,7 @@ final class Login extends ClientCommand {
       List.of(
           flags.string(
               "aws-server-id-header-value", "TEXT", "The ServerIDHeaderValue of the auth method"),
-          flags.string("aws-region", "NAME", "Region of STS; else AWS_REGION or us-east-1"),
+          flags.string("aws-region", "NAME", "STS region; otherwise AWS_REGION or us-east-1"),
           flags.string("aws-sts-endpoint", "URL", "The STSEndpoint of the auth method"),
           flags.string("aws-access-key-id", "ID", "Access key, instead of the usual credentials"),
           flags.string("aws-secret-access-key", "SECRET", "Secret of that access key"),
@@ -66,7 +66,7 @@ final class Login extends ClientCommand {
         "consul login -method=NAME -token-sink-file=FILE [options]",
         "Obtains a token from an auth method",
         """
-        Proves your identity with the JWT in -bearer-token-file, with credentials of AWS
+        Proves your identity with the JWT in -bearer-token-file, with AWS credentials
         or, with -type=oidc, in a browser. The binding rules of the auth method decide
         what the token may do. Pass the file to other commands with -token-file.
         """,

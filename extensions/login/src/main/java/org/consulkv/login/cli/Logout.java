@@ -20,7 +20,7 @@ final class Logout extends ClientCommand {
         "consul logout [options]",
         "Deletes a token that \"consul login\" obtained",
         """
-        The token is the one that the request itself uses.
+        The command deletes the token that it is called with.
         """,
         "consul logout -token-file=consul.token");
   }

@@ -214,7 +214,7 @@ record AwsIamReview(
   private static String required(XmlElement parent, String... path) throws IOException {
     String text = parent.text(path);
     if (text.isEmpty()) {
-      throw new IOException("the answer of AWS lacks " + String.join("/", path));
+      throw new IOException("the AWS response lacks " + String.join("/", path));
     }
     return text;
   }

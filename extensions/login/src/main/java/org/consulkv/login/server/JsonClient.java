@@ -45,7 +45,7 @@ record JsonClient(String certificates) {
     final int status;
 
     StatusException(URI uri, int status) {
-      super(uri + " answered with status " + status);
+      super(uri + " responded with status " + status);
       this.status = status;
     }
   }
@@ -100,7 +100,7 @@ record JsonClient(String certificates) {
     try {
       return JsonReader.read(send(request));
     } catch (JsonDecodeException e) {
-      throw new IOException("the answer of " + request.uri() + " is not JSON", e);
+      throw new IOException("the response of " + request.uri() + " is not JSON", e);
     }
   }
 

@@ -139,7 +139,7 @@ record JwtConfig(
       case ConfigValue.Absent _ -> List.of();
       case Items items when items.items().stream().allMatch(Text.class::isInstance) ->
           items.items().stream().map(item -> ((Text) item).text()).toList();
-      default -> throw invalid(name, "must be a list of texts");
+      default -> throw invalid(name, "must be a list of strings");
     };
   }
 
@@ -151,7 +151,7 @@ record JwtConfig(
         .fields()
         .forEach((claim, to) -> {
           if (!(to instanceof Text text)) {
-            throw invalid(name, "must map texts to texts");
+            throw invalid(name, "must map strings to strings");
           }
           if (!targets.add(text.text())) {
             throw invalid(name, "maps two claims to " + text.text());

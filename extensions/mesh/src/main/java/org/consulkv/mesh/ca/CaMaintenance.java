@@ -83,7 +83,7 @@ public final class CaMaintenance implements AutoCloseable {
     if (authority.leads()) {
       LOG.atWarn()
           .addKeyValue("error", cause.getMessage())
-          .log("failed to update the certificate authority for services, will retry");
+          .log("failed to update the service CA, will retry");
     }
   }
 

@@ -109,7 +109,7 @@ public record LeafRequest(
             .addKeyValue("dns_name", Quoting.go(requested))
             .log(
                 "omitted a DNS name from a certificate: it is invalid, reserved for servers, or of"
-                    + " a service that is no ingress gateway");
+                    + " a service that is not an ingress gateway");
       }
     }
     return granted.stream().distinct().toList();

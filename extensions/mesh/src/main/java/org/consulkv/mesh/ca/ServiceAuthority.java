@@ -358,7 +358,7 @@ public final class ServiceAuthority {
         .addKeyValue("active_root", PublicCertificate.of(ca.activeRoot()).id())
         .addKeyValue("roots", ca.roots().size())
         .addKeyValue("encryption_key", ca.signer().encryptionKeyId())
-        .log("updated the certificate authority for services");
+        .log("updated the service CA");
     return ca;
   }
 

@@ -21,7 +21,7 @@ final class CaGetConfig extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul connect ca get-config [options]",
-        "Prints the settings of the certificate authority as JSON",
+        "Prints the CA configuration as JSON",
         """
         The private key is never included.
         """,

@@ -15,8 +15,7 @@ final class CaSetConfig extends ClientCommand {
   private final Flag file =
       flags.string("config-file", "FILE", "Settings in JSON, as get-config prints them; required");
   private final Flag force =
-      flags.toggle(
-          "force-without-cross-signing", "Permits a rotation in which the old root signs nothing");
+      flags.toggle("force-without-cross-signing", "Allows a root rotation without cross-signing");
 
   CaSetConfig() {
     super(RequestScope.DATACENTER);
@@ -26,7 +25,7 @@ final class CaSetConfig extends ClientCommand {
   public CommandHelp describe() {
     return new CommandHelp(
         "consul connect ca set-config -config-file=FILE [options]",
-        "Changes the settings of the certificate authority",
+        "Changes the CA configuration",
         """
         A new key or root certificate starts a rotation. The old root then cross-signs
         the new one, so that services which know only the old root accept new

@@ -86,7 +86,7 @@ final class GatewayValidator {
     }
     refuseUnless(
         host.length() <= MAX_HOST_LENGTH && HOST.matcher(host).matches(),
-        "Host " + Quoting.go(host) + " is no DNS name; a wildcard can only be its first label");
+        "Host " + Quoting.go(host) + " is not a DNS name; a wildcard can only be its first label");
   }
 
   private static boolean isEnabled(Fields tls) {

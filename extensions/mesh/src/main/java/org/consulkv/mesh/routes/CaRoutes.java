@@ -50,10 +50,7 @@ public final class CaRoutes {
     routes
         .at("/v1/connect/ca/configuration")
         .onBlockingGet(Guard.OPERATOR_WRITE, guarded(this::configuration))
-        .describe(
-            "readCaConfiguration",
-            "Read the settings of the certificate authority",
-            ApiType.CA_CONFIGURATION)
+        .describe("readCaConfiguration", "Read the CA configuration", ApiType.CA_CONFIGURATION)
         .on("PUT", Guard.OPERATOR_WRITE, guarded(this::configure))
         .describe("updateCaConfiguration", "Configure the certificate authority")
         .documentsBody(ApiType.CA_CONFIGURATION);

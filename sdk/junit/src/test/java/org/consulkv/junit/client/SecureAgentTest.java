@@ -94,9 +94,8 @@ class SecureAgentTest {
     try (ConsulClient limited =
         client("CONSUL_HTTP_TOKEN_FILE", tokenWithoutPermissions().toString())) {
       assertThatThrownBy(() -> limited.kv().configuration("shop", Shop.class))
-          .hasMessageContaining("access control hid data");
-      assertThat(errors)
-          .anyMatch(error -> error.toString().contains("found nothing; access control hid"));
+          .hasMessageContaining("ACLs hid data");
+      assertThat(errors).anyMatch(error -> error.toString().contains("found nothing; ACLs hid"));
     }
   }
 

@@ -27,7 +27,7 @@ export function bindingRules(view, method) {
       cell: (row) => html`<button @click=${() => openRemove(row)}>Remove</button>`,
     });
   }
-  const none = empty("Nobody can log in until a binding rule matches");
+  const none = empty("No one can log in until a binding rule matches");
   return html`
     <div class="row">
       <h2 class="grow">Binding rules</h2>

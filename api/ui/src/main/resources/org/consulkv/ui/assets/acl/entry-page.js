@@ -103,7 +103,7 @@ export default class AclEntryPage extends View {
   #conflict(stored) {
     if (!this.#draft || this.busy || describe(this.#draft.base) === describe(stored)) return nothing;
     return html`<div class="notice warning" role="alert">
-      <strong>Somebody else changed this ${this.#kind.noun} while you were editing</strong>
+      <strong>Someone else changed this ${this.#kind.noun} while you were editing</strong>
       <p>Saving overwrites the fields that you have changed. These are their changes:</p>
       ${diff(describe(this.#draft.base), describe(stored))}
     </div>`;
@@ -160,7 +160,7 @@ export default class AclEntryPage extends View {
       destructive: true,
       content: () =>
         html`${entry.SecretID === ownSecret ? html`<p class="notice warning">You are logged in with this token.</p>` : nothing}
-          <p>Everybody who depends on it loses that access at once. This cannot be undone.</p>`,
+          <p>Everyone who depends on it loses that access immediately. This cannot be undone.</p>`,
       submit: async () => {
         await write({ path: this.#apiPath, method: "DELETE", needs: ACL_WRITE });
         this.#draft = undefined;

@@ -41,7 +41,7 @@ export const FORMS = {
       : nothing,
     textField(form, "DisplayName", "Display name"),
     textField(form, "Description"),
-    textField(form, "MaxTokenTTL", "Lifetime of tokens (such as 8h)"),
+    textField(form, "MaxTokenTTL", "Token lifetime (such as 8h)"),
     configField(form),
   ],
 };

@@ -23,7 +23,7 @@ export default class AclListPage extends View {
 
   render() {
     const { title, noun } = this.#kind;
-    if (!agent.aclEnabled) return [heading(title), empty("Access control is off. Set acl.enabled to turn it on.")];
+    if (!agent.aclEnabled) return [heading(title), empty("ACLs are disabled. Set acl.enabled to enable them.")];
     const entries = this.watch({ path: `acl/${this.#section}`, needs: ACL_READ });
     const create = html`<a class="button primary" href=${link(this.#section, NEW)}>New ${noun}</a>`;
     return html`

@@ -45,7 +45,7 @@ const USES = [
     rule("key_prefix", "locks/web/", "write"),
     SESSIONS,
   ),
-  template("DNS", "Answers DNS questions", NODES, SERVICES),
+  template("DNS", "Answers DNS queries", NODES, SERVICES),
   template("Monitoring", "Reads the metrics and logs of agents", AGENTS),
   template("Load balancer", "Watches services", NODES, SERVICES),
   template(
@@ -70,7 +70,7 @@ const USES = [
 const PROGRAMS = [
   template(
     "Vault",
-    "Storage and registration of Vault",
+    "Vault storage and service registration",
     rule("key_prefix", "vault/", "write"),
     rule("service", "vault", "write"),
     AGENTS,
@@ -78,20 +78,20 @@ const PROGRAMS = [
   ),
   template(
     "Vault secrets",
-    "Secrets engine of Vault",
+    "Vault secrets engine",
     "# With this rule, a token can give itself every permission.",
     'acl = "write"',
   ),
-  template("Nomad", "Servers and clients of Nomad", AGENTS, NODES, rule("service_prefix", "", "write")),
+  template("Nomad", "Nomad servers and clients", AGENTS, NODES, rule("service_prefix", "", "write")),
   template(
     "Nomad tasks",
-    "Templates in the jobs of Nomad",
+    "Templates in Nomad jobs",
     '# Replace "config/" with the folder.',
     rule("key_prefix", "config/", "read"),
     NODES,
     SERVICES,
   ),
-  template("Terraform state", "State and locks of Terraform", rule("key_prefix", "terraform/", "write"), SESSIONS),
+  template("Terraform state", "Terraform state and locks", rule("key_prefix", "terraform/", "write"), SESSIONS),
   template(
     "Terraform provider",
     "Resources that Terraform manages",
@@ -105,7 +105,7 @@ const PROGRAMS = [
   ),
   template(
     "Patroni",
-    "Leader election and registration of Patroni",
+    "Patroni leader election and registration",
     '# Replace "pg" with the scope.',
     rule("service_prefix", "pg", "write"),
     rule("key_prefix", "service/pg", "write"),

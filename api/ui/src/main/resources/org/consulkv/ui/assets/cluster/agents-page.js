@@ -26,7 +26,7 @@ const rankOf = (row) => STATUSES.indexOf(row.Status);
 export default class AgentsPage extends View {
   render() {
     const agents = this.watch(AGENTS);
-    const below = "Servers and clients, as gossip knows them";
+    const below = "Servers and clients in the gossip pool";
     return html`${heading("Agents", { below })} ${loaded(agents, (all) => this.#agents(all, () => agents.refresh()))}`;
   }
 

@@ -38,7 +38,7 @@ const isUrgent = ({ ID, Severity }) => Severity === "critical" || ID === "server
 export function urgentFindings(report) {
   const urgent = report?.Findings.filter(isUrgent) ?? [];
   if (urgent.length === 0) return nothing;
-  return html`<ul class="card flush problems" aria-label="Faults of the cluster">
+  return html`<ul class="card flush problems" aria-label="Cluster faults">
     ${urgent.map(findingItem)}
   </ul>`;
 }

@@ -132,7 +132,7 @@ function limitButton({ AccessorID, Description, Rate }, changed) {
       title: `Limit ${name}`,
       action: "Set limit",
       content: () => html`
-        <p>Further requests get status 429. Renewals of sessions and results of checks always pass.</p>
+        <p>Further requests get status 429. Session renewals and check results are never limited.</p>
         <label>
           Requests per second on each server <input name="rate" type="number" min="1" value=${Rate || ""} required />
         </label>

@@ -22,7 +22,7 @@ import { otherFindings, urgentFindings, watchFindings } from "./findings.js";
  * @property {number} LastIndex
  * @property {string} LastContact
  * @property {string} StableSince
- * @property {Condition} [Condition] only of a sick server
+ * @property {Condition} [Condition] only for a degraded server
  */
 
 const OPERATOR_QUERY = { needs: 'operator = "read"', pollMillis: 2000 };
@@ -47,25 +47,25 @@ export default class ServersPage extends View {
     return loaded(this.watch({ path: "operator/autopilot/state", ...OPERATOR_QUERY }), (it) => servers(it, agents));
   }
 
-  /** Warns of servers of Consul that run although these servers have replaced them. */
+  /** Warns of Consul servers that run although these servers have replaced them. */
   #consulServers() {
     /** @type {string[]} */
     const names = this.watch(CONSUL_CLIENTS).data?.Conflicts ?? [];
     if (names.length === 0) return nothing;
     return problem(
-      `Servers of Consul run in the pool: ${names.join(", ")}. Agents may read outdated data from them. ` +
+      `Consul servers run in the pool: ${names.join(", ")}. Agents may read outdated data from them. ` +
         "Stop them, and change the gossip key.",
     );
   }
 
-  /** Warns of client agents of Consul that these servers do not serve correctly. */
+  /** Warns of Consul client agents that these servers do not serve correctly. */
   #consulAgents() {
     /** @type {{ Node: string, Reason: string }[]} */
     const agents = this.watch(CONSUL_CLIENTS).data?.Unsupported ?? [];
     if (agents.length === 0) return nothing;
     const named = agents.slice(0, NAMED_AGENTS).map(({ Node, Reason }) => `${Node} (${Reason})`);
     return problem(
-      `Agents of Consul are not supported: ${named.join(", ")}${agents.length > NAMED_AGENTS ? " and more" : ""}. ` +
+      `Consul agents are not supported: ${named.join(", ")}${agents.length > NAMED_AGENTS ? " and more" : ""}. ` +
         "Change their release, or deregister these proxies.",
     );
   }
@@ -113,7 +113,7 @@ function peers(all) {
     { title: "Server", cell: (row) => html`${row.Node} ${tags([row.Voter ? "voter" : "non-voter"])}` },
     { title: "Address", cell: (row) => html`<code>${row.Address}</code>` },
   ]);
-  return html`${rows.map((row) => sickness(row.Node, row.Condition))}
+  return html`${rows.map((row) => degradedNotice(row.Node, row.Condition))}
     <div class="grid">
       ${figure("Leader", "None", badge("critical", "No writes"))}
       ${figure("Reachable voters", reachable, `an election needs ${Math.floor(voters.length / 2) + 1}`)}
@@ -125,9 +125,9 @@ function peers(all) {
  * @param {string} name
  * @param {Condition} [condition]
  */
-function sickness(name, condition) {
+function degradedNotice(name, condition) {
   if (!condition) return nothing;
-  return problem(`${name} is sick: ${condition.Cause} (${condition.Detail}). Next step: ${condition.Advice}.`);
+  return problem(`${name} is degraded: ${condition.Cause} (${condition.Detail}). Next step: ${condition.Advice}.`);
 }
 
 /** @param {{ alive: number, total: number }} datacenter */
@@ -153,7 +153,7 @@ function servers({ Servers, Leader, FailureTolerance }, agents) {
   const healthy = `${rows.filter((row) => row.Healthy).length} of ${rows.length}`;
   const tolerance = FailureTolerance > 0 ? "can fail without an outage" : badge("warning", "No redundancy");
   return html`
-    ${rows.map((row) => sickness(row.Name, row.Condition))}
+    ${rows.map((row) => degradedNotice(row.Name, row.Condition))}
     <div class="grid">
       ${figure("Leader", leader?.Name ?? "None", leader && `at log index ${number(leader.LastIndex)}`)}
       ${figure("Healthy servers", healthy, releases)}

@@ -53,7 +53,7 @@ function scheduled({ Node, Interval, Retain, Directory, Last, Files }) {
   if (Interval === "0s") {
     return html`<div class="card empty">
       <strong>No snapshots are scheduled</strong>
-      <p>Add this to the configuration of every server, and restart them one after the other:</p>
+      <p>Add this to the configuration of every server, and restart them one at a time:</p>
       <pre>${EXAMPLE}</pre>
       ${copyButton("configuration", EXAMPLE)}
     </div>`;

@@ -20,7 +20,7 @@ export class ApiError extends Error {
    * @param {string} [needs]
    */
   constructor(status, message, needs) {
-    super(message || `The agent answered with status ${status}.`);
+    super(message || `The agent responded with status ${status}.`);
     this.status = status;
     this.needs = needs;
     this.isDenied = /Permission denied/.test(message);
@@ -78,7 +78,7 @@ export async function exchange(request) {
   try {
     return await fetch(url, { method, body, signal, headers: headersOf(request), cache: "no-store" });
   } catch {
-    throw new ApiError(0, "The agent did not answer."); // browsers do not reveal the reason
+    throw new ApiError(0, "The agent did not respond."); // browsers do not reveal the reason
   }
 }
 

@@ -6,7 +6,7 @@ const CONNECTIONS = 3;
 
 export const NDJSON = "application/x-ndjson";
 
-/** If there are more queries than connections, they take turns of this length. */
+/** If there are more queries than connections, they share them in time slices of this length. */
 const TURN_MILLIS = 500;
 
 /** Longer than any query waits. Ends queries on dead connections, and those of tabs that crashed. */

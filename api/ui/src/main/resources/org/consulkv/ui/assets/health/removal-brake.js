@@ -19,7 +19,7 @@ export function brakeNotice(view) {
   const { Holds, Truncated } = brake.data;
   const more = Holds.length - NAMED_HOLDS;
   return html`<div class="notice warning" role="status">
-    <strong>The removal brake holds back automatic removal</strong>
+    <strong>The removal brake has suspended automatic removal</strong>
     ${Holds.slice(0, NAMED_HOLDS).map(holdLine)}
     ${more > 0 ? html`<p>And ${Truncated ? "over" : ""} ${number(more)} more.</p>` : nothing}
   </div>`;

@@ -32,7 +32,7 @@ export function openEndSession(session) {
     content: () => html`
       <p>
         <strong>All keys that this session has locked are ${effectOnKeys(session)}.</strong>
-        ${LockDelay > 0 ? `Nobody can lock them for ${lockDelay(session)}.` : nothing}
+        ${LockDelay > 0 ? `They cannot be locked for ${lockDelay(session)}.` : nothing}
       </p>
       <p>This does not stop the program that holds the session. It may continue until it notices the loss.</p>
     `,

@@ -64,7 +64,7 @@ export default class CertificatesPage extends View {
     if (!self) return [];
     const notAfter = metrics.confirmedAt + seconds * 1000;
     const warningMillis = self.Server ? WARNING_MILLIS : CLIENT_WARNING_MILLIS;
-    return [{ name: `Agent ${self.NodeName}`, purpose: "Secures its calls to other agents", notAfter, warningMillis }];
+    return [{ name: `Agent ${self.NodeName}`, purpose: "Secures RPC to other agents", notAfter, warningMillis }];
   }
 
   /**
@@ -78,11 +78,11 @@ export default class CertificatesPage extends View {
       ? html`Needs <code>operator = "write"</code>`
       : settings.data?.Config.LeafCertTTL;
     return html`<section class="card stack">
-      <h2>Authority for services</h2>
+      <h2>Service CA</h2>
       ${facts({
         "Trust domain": html`<code>${trustDomain}</code>`,
         Key: active && `${active.PrivateKeyType.toUpperCase()}, ${active.PrivateKeyBits} bits`,
-        "Life of a service's certificate": life,
+        "Service certificate lifetime": life,
       })}
       ${settings.error?.isDenied ? nothing : problem(settings.error)}
       <p class="muted">Each agent keeps and renews the certificates of its services, so they are not listed here.</p>
@@ -100,12 +100,12 @@ function rowsOf({ RootCert, Active, IntermediateCerts }) {
   const chain = (IntermediateCerts ?? []).map((pem) => {
     const certificate = { pem, ...parseCertificate(pem) };
     return certificate.publicKey === root.publicKey
-      ? { ...certificate, name: "Cross-signed root", purpose: "For peers that know only the former root" }
+      ? { ...certificate, name: "Cross-signed root", purpose: "For peers that know only the previous root" }
       : { ...certificate, name: "Intermediate", purpose: `Signs the certificates of services in ${route.datacenter}` };
   });
   const names = Active
     ? { name: "Active root", purpose: "All services trust it" }
-    : { name: "Former root", purpose: "Trusted for a limited time after the rotation" };
+    : { name: "Previous root", purpose: "Trusted for a limited time after the rotation" };
   return [{ ...root, ...names }, ...chain];
 }
 
@@ -125,7 +125,7 @@ function list(rows) {
         html`<strong>${relative(notAfter)}</strong>
           <p class="muted">${dateTime(notAfter)}</p>`,
     },
-    { title: "Life used", cell: lifeUsed },
+    { title: "Lifetime used", cell: lifeUsed },
   ]);
 }
 

@@ -167,7 +167,7 @@ export function contentDiff(before, after) {
   const notes = [
     !old && !now && "The key does not exist.",
     old && now && before !== after && isSame && "The value is the same.",
-    old && now && !isSame && !isBinary && old.text === now.text && "Only the line ends differ.",
+    old && now && !isSame && !isBinary && old.text === now.text && "Only the line endings differ.",
     isBinary && `Binary value: ${[old, now].map((value) => (value ? bytes(value.size) : "none")).join(" → ")}.`,
     after && oldFlags !== flags && `Flags: ${oldFlags} → ${flags}.`,
   ].filter(Boolean);

@@ -30,7 +30,7 @@ class KeyLock extends View {
       </div>
       ${facts({
         Node: session && html`<a href=${link("nodes", session.Node)}>${session.Node}</a>`,
-        "TTL of the session": session?.TTL,
+        "Session TTL": session?.TTL,
         "When it ends": session && `The key is ${effectOnKeys(session)}`,
         Session: html`<code>${this.session}</code>`,
       })}

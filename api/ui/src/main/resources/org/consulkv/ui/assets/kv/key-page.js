@@ -171,7 +171,7 @@ export default class KeyPage extends View {
   #conflict() {
     return html`<div class="notice warning" role="alert">
       <strong
-        >Somebody else ${this.#storedText === null ? "deleted" : "changed"} this key while you were editing</strong
+        >Someone else ${this.#storedText === null ? "deleted" : "changed"} this key while you were editing</strong
       >
       <p>Your text is still in the editor and is not saved. These are their changes:</p>
       ${diff(this.#draft?.base ?? null, this.#storedText)}
@@ -287,7 +287,7 @@ customElements.define("key-page", KeyPage);
 
 /** @param {Stored} stored */
 function lineEndWarning({ hasCrLf }) {
-  return html`<p class="notice warning">Saving changes all line ends of this value to ${hasCrLf ? "CRLF" : "LF"}.</p>`;
+  return html`<p class="notice warning">Saving changes all line endings of this value to ${hasCrLf ? "CRLF" : "LF"}.</p>`;
 }
 
 /**

@@ -26,7 +26,7 @@ export function openSave({ key, before, after, language, error }, save) {
       const message = html`<label>
         Message <input name="message" placeholder="Optional: why, for the history" autocomplete="off" autofocus />
       </label>`;
-      const off = html`<p class="muted">The history is off, so the former value and a message are not kept.</p>`;
+      const off = html`<p class="muted">The history is off, so the previous value and a message are not kept.</p>`;
       return html`${problem(error)}
         <div class="saving">${diff(before, after, "Your changes")}</div>
         ${history === false ? off : message}`;

@@ -287,7 +287,7 @@ public final class Autopilot {
             .addKeyValue("condition", ConditionReport.word(report.cause()))
             .addKeyValue("detail", report.detail())
             .addKeyValue("advice", report.advice())
-            .log("another server is sick");
+            .log("another server is degraded");
       }
     });
   }

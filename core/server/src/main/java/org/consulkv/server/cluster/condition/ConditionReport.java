@@ -41,13 +41,14 @@ public record ConditionReport(String node, Cause cause, String detail, List<Stri
       case SLOW_DISK -> "move other programs off the disk, or replace it";
       case LOW_MEMORY -> "restart the server with a larger heap, or delete data";
       case HUNG_DISK, DISK_ERRORS ->
-          "check the volume and the kernel's log; the server returns when its disk works";
+          "check the volume and the kernel's log; the server recovers when its disk works";
       case STUCK_APPLY -> "if this lasts, save the output of 'consul debug' and restart the server";
-      case FULL_DISK -> "free some space or enlarge the volume; the server then returns by itself";
+      case FULL_DISK ->
+          "free some space or enlarge the volume; the server then recovers automatically";
       case DAMAGED_FILES, DIVERGED_STATE ->
           "keep its files; the server repairs itself while the other servers have a leader. If a"
-              + " majority is damaged, 'consul operator raft recover' on an intact server loses the"
-              + " writes that only the damaged ones had";
+              + " majority has corrupt data, 'consul operator raft recover' on an intact server"
+              + " loses the writes that only those servers had";
       case FETCHING_STATE, LOST_LOG_END, REWRITING_FILES ->
           "keep the other servers running until the repair ends, and check the disk";
       case UNKNOWN -> "read the log of that server, which runs a later release";

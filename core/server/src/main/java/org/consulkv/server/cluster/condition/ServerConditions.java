@@ -75,7 +75,7 @@ public record ServerConditions(String self, LogHealth health, UnaryOperator<Stri
         absent(condition).stream().map(names).sorted().toList());
   }
 
-  /// The ids of the awaited voters, without those that run and are damaged too: nobody should be
+  /// The ids of the awaited voters, without those that run and are damaged too: no one should be
   /// advised to start them.
   public List<String> absent(ServerCondition condition) {
     Map<String, ServerCondition> known = all();

@@ -163,7 +163,7 @@ public final class LoadOperations {
       String advice =
           context.aclSettings().enabled()
               ? "give the AccessorID, not the SecretID"
-              : "without access control, use limits.request_limits";
+              : "without ACLs, use limits.request_limits";
       return new ApiException(
           ErrorKind.NOT_FOUND, "This datacenter stores no token with this accessor ID; " + advice);
     }

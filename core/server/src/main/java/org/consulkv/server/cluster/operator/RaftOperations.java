@@ -273,7 +273,10 @@ public final class RaftOperations {
     if (degraded != null) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "the server with id \"" + id + "\" is sick: " + ConditionReport.word(degraded.cause()));
+          "the server with id \""
+              + id
+              + "\" is degraded: "
+              + ConditionReport.word(degraded.cause()));
     }
     return translated(membership.transferLeadership(id));
   }

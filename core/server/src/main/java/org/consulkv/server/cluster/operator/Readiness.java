@@ -76,7 +76,7 @@ public record Readiness(boolean ready, String description) {
       Supplier<CompletableFuture<Void>> barrier) {
     ServerCondition own = health.condition();
     if (!own.isHealthy()) {
-      String reason = "this server is sick: " + ConditionReport.word(own.cause());
+      String reason = "this server is degraded: " + ConditionReport.word(own.cause());
       boolean lastResort =
           status.leads()
               && own.hasValidState()

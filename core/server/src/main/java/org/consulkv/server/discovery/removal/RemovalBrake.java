@@ -148,7 +148,7 @@ public final class RemovalBrake {
           .addKeyValue("group", one.group.name().equals(ALL) ? "(all)" : one.group.name())
           .addKeyValue("failing", one.group.failing())
           .addKeyValue("total", one.group.total())
-          .log("the removal brake holds back automatic removal, because much fails at once");
+          .log("the removal brake has suspended automatic removal because of widespread failures");
     }
     return isHolding(kind, one);
   }

@@ -37,7 +37,7 @@ public final class StoreCapacity {
   private static final int WARNING_OVER = 70;
 
   /// From this percentage of a reduced capacity on, it is confirmed by a garbage collection.
-  private static final int DOUBTFUL = 90;
+  private static final int REMEASURE_PERCENT = 90;
 
   /// Minimum interval between these collections. It is doubled each time a collection changes
   /// nothing.
@@ -90,7 +90,7 @@ public final class StoreCapacity {
     long rows = rowBytes.getAsLong();
     if (rows >= heap.maxBytes() / SMALL) {
       observe(rows);
-      if (other > leastOther && rows + addedBytes >= known() / 100 * DOUBTFUL) {
+      if (other > leastOther && rows + addedBytes >= known() / 100 * REMEASURE_PERCENT) {
         collectIfDue(rows);
       } else if (differsFrom(collectedCapacity)) {
         collectionInterval = COLLECTION_INTERVAL;

@@ -46,7 +46,7 @@ public final class LogErrors {
       case UNKNOWN ->
           new ApiException(
               ErrorKind.UNKNOWN_OUTCOME,
-              "raft apply failed: the answer was lost, the change may have been made: "
+              "raft apply failed: the response was lost, the change may have been made: "
                   + log.getMessage(),
               log);
     };

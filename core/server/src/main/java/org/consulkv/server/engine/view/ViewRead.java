@@ -31,7 +31,7 @@ public interface ViewRead<E, T> extends Read<T> {
     return view.index();
   }
 
-  /// Whether the last known view suffices, whose rows may differ from those at its position.
+  /// Whether the stale view suffices, whose rows may differ from those at its position.
   default boolean acceptsLastKnown() {
     return true;
   }

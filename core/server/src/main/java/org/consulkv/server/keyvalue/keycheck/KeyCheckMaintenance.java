@@ -331,7 +331,7 @@ public final class KeyCheckMaintenance {
       if (!failed && !term.failing) {
         LOG.atWarn()
             .addKeyValue("error", LogErrors.translate(failure).getMessage())
-            .log("failed to expire checks of keys or to delete critical keys, will retry");
+            .log("failed to expire key health checks or to delete critical keys, will retry");
       }
       failed = true;
       dueAt(clock.nanos());

@@ -148,7 +148,7 @@ final class KeyHealthLog {
       if (changes > LINES_PER_PASS) {
         log.atWarn()
             .addKeyValue("keys", changes - LINES_PER_PASS)
-            .log("the health of further keys has changed; see consul kv health");
+            .log("the health of more keys has changed; see consul kv health");
       }
     }
   }

@@ -237,7 +237,7 @@ public final class KvWrites {
       LOG.atWarn()
           .addKeyValue("key", key.text())
           .addKeyValue("accessor", context.caller().accessor())
-          .log("purging the former values of a key");
+          .log("purging the previous values of a key");
       return context.propose(new HistoryCommand.Purge(key)).thenApply(_ -> true);
     }
   }

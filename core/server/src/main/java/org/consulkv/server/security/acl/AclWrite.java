@@ -82,7 +82,7 @@ public interface AclWrite<R extends @Nullable Object> extends Action<R> {
       case AclOutcome.AlreadyBootstrapped refused ->
           throw new AlreadyBootstrappedException(refused.resetIndex());
       case Outcome.Failed failed -> throw refused(failed.message());
-      default -> throw new IllegalStateException("not an outcome of access control: " + outcome);
+      default -> throw new IllegalStateException("not an ACL outcome: " + outcome);
     };
   }
 

@@ -17,7 +17,7 @@ public record PolicyTemplate(String name, String description, boolean needsName)
   public static final List<PolicyTemplate> ALL =
       List.of(
           new PolicyTemplate(IdentityRules.API_GATEWAY, "Permissions of an API gateway.", true),
-          new PolicyTemplate(IdentityRules.DNS, "Permissions to answer DNS questions.", false),
+          new PolicyTemplate(IdentityRules.DNS, "Permissions to answer DNS queries.", false),
           new PolicyTemplate(
               IdentityRules.NODE, "Permissions of an agent to register its node.", true),
           new PolicyTemplate(IdentityRules.NOMAD_CLIENT, "Permissions of a Nomad client.", false),

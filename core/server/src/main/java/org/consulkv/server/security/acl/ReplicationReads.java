@@ -33,7 +33,7 @@ public final class ReplicationReads {
         settings.enabled() && settings.secondary().isEmpty(),
         "datacenter \""
             + settings.datacenter()
-            + "\" is not a primary datacenter with access control");
+            + "\" is not a primary datacenter with ACLs enabled");
   }
 
   /// The changes that a replica lacks. If there are any, the index of the result is above that of

@@ -120,7 +120,7 @@ public final class TokenWrites {
           && !reserved.equals(secret)
           && AclQueries.resetIndex(context.snapshot()).isEmpty()) {
         throw new ApiException(
-            ErrorKind.FORBIDDEN, Denial.PHRASE + ": this server bootstraps access control itself");
+            ErrorKind.FORBIDDEN, Denial.PHRASE + ": this server bootstraps ACLs itself");
       }
       if (context.aclSettings().secondary().isPresent()) {
         throw ApiException.refused("Only the primary datacenter can be bootstrapped");

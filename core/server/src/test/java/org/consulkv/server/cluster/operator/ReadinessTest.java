@@ -54,7 +54,7 @@ class ReadinessTest {
 
     assertThat(readiness(id, false, true))
         .isCompletedWithValue(
-            new Readiness(ready, "this server is sick: " + ConditionReport.word(own)));
+            new Readiness(ready, "this server is degraded: " + ConditionReport.word(own)));
   }
 
   @Test

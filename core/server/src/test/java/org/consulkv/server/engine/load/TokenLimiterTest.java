@@ -92,7 +92,7 @@ class TokenLimiterTest {
         .isCompletedWithValue(false);
     assertThatThrownBy(
             () -> node.run(new LoadOperations.SetLimit(new UUID(9, 9).toString(), 1)).join())
-        .hasMessageContainingAll("stores no token", "without access control");
+        .hasMessageContainingAll("stores no token", "without ACLs");
     assertThat(node.run(new LoadOperations.SetLimit(noisy.accessor(), 1)))
         .as("no server reports its release")
         .failsWithin(Duration.ZERO)

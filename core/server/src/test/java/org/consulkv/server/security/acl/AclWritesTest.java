@@ -343,6 +343,6 @@ class AclWritesTest {
     reserved.reserveBootstrap("6e1c2a0f-7d9b-4c56-9b7e-2f1f6f0c8a11");
 
     assertThatThrownBy(() -> reserved.bootstrap(7, "").join())
-        .hasMessageContaining("bootstraps access control itself");
+        .hasMessageContaining("bootstraps ACLs itself");
   }
 }

@@ -85,7 +85,7 @@ public final class ConsulMethods {
     ExcludedFeatures.addTo(methods);
     CertificateMethods.addTo(methods);
     for (String name : OF_SERVERS) {
-      methods.refuse(name, "consul-kv does not work together with servers of HashiCorp Consul");
+      methods.refuse(name, "consul-kv does not work together with Consul servers");
     }
     methods.refuse(
         "Internal.ExportedServicesForPeer", "consul-kv does not support cluster peering");

@@ -101,7 +101,7 @@ abstract class GrpcStream extends SimpleChannelInboundHandler<Http2StreamFrame> 
     if (AsciiString.contentEquals(head.path(), TRANSFER_LEADER)) {
       finish(
           GrpcStatus.UNIMPLEMENTED,
-          "cannot transfer leadership through an agent of Consul; send the request to a server");
+          "cannot transfer leadership through a Consul agent; send the request to a server");
     } else if (!serves(head.path()) || !AsciiString.contentEquals(head.method(), "POST")) {
       finish(GrpcStatus.UNIMPLEMENTED, "this server does not offer this method");
     } else if (acquire(caller, 1 + Math.ceilDiv(keptHeaderBytes(), PERMIT_BYTES))) {

@@ -43,7 +43,7 @@ final class ReplyLosses {
       if (LOGGED.add(name)) {
         LOG.atWarn()
             .addKeyValue("field", name)
-            .log("refusing replies to agents of Consul, which would ignore a protective setting");
+            .log("refusing replies to Consul agents, which would ignore a protective setting");
       }
       String inner = json.currentName();
       throw new RpcException(
@@ -51,8 +51,8 @@ final class ReplyLosses {
           "cannot send the setting "
               + name
               + (inner == null || inner.equals(name) ? "" : " (" + inner + ")")
-              + " to an agent of Consul, and omitting it could widen access; remove it, ask a"
-              + " server, or use a newer agent that calls from the address that it advertises");
+              + " to a Consul agent, and omitting it could widen access; remove it, ask a server,"
+              + " or use a newer agent that calls from the address that it advertises");
     }
   }
 
@@ -99,8 +99,7 @@ final class ReplyLosses {
           LOG.atWarn()
               .addKeyValue("field", field.getKey())
               .log(
-                  "sending a denial to agents of Consul, which would ignore an intention's"
-                      + " condition");
+                  "sending a denial to Consul agents, which would ignore an intention's condition");
         }
         return true;
       }

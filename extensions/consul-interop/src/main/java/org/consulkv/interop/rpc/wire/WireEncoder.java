@@ -57,7 +57,7 @@ public final class WireEncoder {
     private TooLongException() {
       super(
           ErrorKind.TOO_LARGE,
-          "the answer is too long for an agent of Consul now; ask for less, or ask a server");
+          "the response is too large for a Consul agent now; request less data, or query a server");
     }
   }
 

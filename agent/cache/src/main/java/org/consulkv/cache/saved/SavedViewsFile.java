@@ -19,13 +19,13 @@ import org.consulkv.cache.view.ViewCalls.SavedPart;
 /// all that. It is streamed, because it can be as large as the cache.
 ///
 /// Threading: methods block; one thread at a time may call them.
-final class LastKnownFile {
+final class SavedViewsFile {
   private static final String NAME = "last-known";
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Path file;
 
-  LastKnownFile(Path dataDirectory) {
+  SavedViewsFile(Path dataDirectory) {
     file = dataDirectory.resolve(NAME);
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A client agent whose only server stops.
 @Timeout(120)
 @ProcessTier
-class LastKnownAnswersTest {
+class StaleAnswersTest {
   private static final String ACL =
       """
       acl { enabled = true default_policy = "deny"

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// Saves the views of a client agent in the background, and restores them at its next start.
 ///
 /// Threading: thread-safe.
-public final class LastKnown implements AutoCloseable {
+public final class ViewPersistence implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("agent.last_known");
 
   /// Even after a crash, the file has what was asked a minute earlier.
@@ -31,9 +31,9 @@ public final class LastKnown implements AutoCloseable {
   private final PeriodicTask saving;
 
   /// Restores the saved views. If this agent saves none, deletes those of an earlier run.
-  public LastKnown(AgentConfig config, AgentDependencies dependencies, Views views) {
-    Optional<LastKnownFile> file =
-        dependencies.identity().directory().map(DataDirectory::path).map(LastKnownFile::new);
+  public ViewPersistence(AgentConfig config, AgentDependencies dependencies, Views views) {
+    Optional<SavedViewsFile> file =
+        dependencies.identity().directory().map(DataDirectory::path).map(SavedViewsFile::new);
     saved =
         file.filter(_ -> config.lastKnown().enabled() && !config.role().server())
             .map(it ->
@@ -43,7 +43,7 @@ public final class LastKnown implements AutoCloseable {
                     dependencies.identity().nodeId(),
                     config.lastKnown().keyPrefixes(),
                     views));
-    saved.ifPresentOrElse(SavedViews::restore, () -> file.ifPresent(LastKnown::delete));
+    saved.ifPresentOrElse(SavedViews::restore, () -> file.ifPresent(ViewPersistence::delete));
     saving =
         PeriodicTask.every(
                 "last_known",
@@ -64,14 +64,14 @@ public final class LastKnown implements AutoCloseable {
     saved.ifPresent(SavedViews::restoreRemaining);
   }
 
-  private static void delete(LastKnownFile file) {
+  private static void delete(SavedViewsFile file) {
     try {
       file.delete();
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("file", file.path())
           .addKeyValue("error", FileErrors.describe(e))
-          .log("failed to delete the saved last known answers");
+          .log("failed to delete the saved stale answers");
     }
   }
 
@@ -83,7 +83,7 @@ public final class LastKnown implements AutoCloseable {
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("error", FileErrors.describe(e))
-          .log("failed to save the last known answers");
+          .log("failed to save the stale answers");
     }
   }
 
