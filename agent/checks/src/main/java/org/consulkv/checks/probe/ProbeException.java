@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A connection that failed or returned something unexpected. The message has Go's wording.
 public final class ProbeException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public ProbeException(String message, @Nullable Throwable cause) {
     super(
         message, cause, false,

@@ -1,8 +1,6 @@
 package org.consulkv.cli.acl;
 
-import java.nio.charset.StandardCharsets;
 import org.consulkv.cli.client.Request;
-import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.OutputFormat;
@@ -18,8 +16,8 @@ public abstract class AclCommand extends ClientCommand {
   public final AclKind kind;
   private final OutputFormat format = outputFormat();
 
-  AclCommand(AclKind kind, RequestScope scope) {
-    super(scope);
+  AclCommand(AclKind kind, RequestScope scope, String failure) {
+    super(scope, failure);
     this.kind = kind;
   }
 
@@ -37,14 +35,6 @@ public abstract class AclCommand extends ClientCommand {
   ///
   /// @return the stored entry from the response
   public static JsonObject send(Request request, JsonObject entry) {
-    return stored(submit(request, entry));
-  }
-
-  static Response submit(Request request, JsonObject entry) {
-    return request.body(JsonWriter.compact(entry).getBytes(StandardCharsets.UTF_8)).sendOk();
-  }
-
-  static JsonObject stored(Response response) {
-    return response.json() instanceof JsonObject object ? object : new JsonObject();
+    return request.jsonBody(entry).sendOk().object();
   }
 }

@@ -15,7 +15,7 @@ public final class AclDelete extends ClientCommand {
   private final EntryFlags entry;
 
   public AclDelete(AclKind kind) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error deleting " + kind.label());
     this.kind = kind;
     entry = new EntryFlags(flags, kind);
   }
@@ -27,11 +27,6 @@ public final class AclDelete extends ClientCommand {
         "Deletes one " + kind.label(),
         "",
         kind.command() + " delete " + kind.exampleSelector());
-  }
-
-  @Override
-  protected String failure() {
-    return "Error deleting " + kind.label();
   }
 
   @Override

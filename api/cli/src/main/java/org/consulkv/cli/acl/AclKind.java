@@ -118,7 +118,7 @@ public enum AclKind {
 
   private Iterable<JsonObject> all(Client client) {
     try {
-      return JsonObject.objectsOf(client.get(listPath).sendOk().json());
+      return client.get(listPath).sendOk().objects();
     } catch (ClientError e) {
       throw unknownId(e.text());
     }
@@ -140,6 +140,6 @@ public enum AclKind {
       throw new CommandError(
           "Error reading " + label + " \"" + id + "\": " + response.unexpected().text());
     }
-    return response.json() instanceof JsonObject entry ? entry : new JsonObject();
+    return response.object();
   }
 }

@@ -18,7 +18,7 @@ public final class AclList extends AclCommand {
   private final @Nullable Flag method;
 
   public AclList(AclKind kind) {
-    super(kind, RequestScope.NAMESPACE);
+    super(kind, RequestScope.NAMESPACE, "Failed to retrieve the " + kind.label() + " list");
     method =
         kind == AclKind.BINDING_RULE
             ? flags.string("method", "NAME", "Restricts the list to one auth method")
@@ -32,11 +32,6 @@ public final class AclList extends AclCommand {
         "Lists every " + kind.label(),
         "",
         kind.command() + " list -format=json");
-  }
-
-  @Override
-  protected String failure() {
-    return "Failed to retrieve the " + kind.label() + " list";
   }
 
   @Override

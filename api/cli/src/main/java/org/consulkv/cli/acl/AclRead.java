@@ -3,6 +3,7 @@ package org.consulkv.cli.acl;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.command.CommandHelp;
@@ -20,7 +21,7 @@ public final class AclRead extends AclCommand {
   private final @Nullable Flag expanded;
 
   public AclRead(AclKind kind) {
-    super(kind, RequestScope.NAMESPACE);
+    super(kind, RequestScope.NAMESPACE, "Error reading " + kind.label());
     entry = new EntryFlags(flags, kind);
     self = kind == AclKind.TOKEN ? flags.toggle("self", "Reads the caller's own token") : null;
     expanded =
@@ -39,11 +40,6 @@ public final class AclRead extends AclCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error reading " + kind.label();
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean _ = isJson();
     boolean expands = expanded != null && expanded.isOn();
@@ -51,18 +47,14 @@ public final class AclRead extends AclCommand {
       if (expands) {
         return terminal.fail("Cannot combine -self with -expanded");
       }
-      Object own = client.get("/v1/acl/token/self").sendOk().json();
-      return show(
-          own instanceof JsonObject token ? token : new JsonObject(), meta.isOn(), terminal);
+      return show(client.get("/v1/acl/token/self").sendOk().object(), meta.isOn(), terminal);
     }
     if (!entry.missingFlag().isEmpty()) {
       return terminal.fail(entry.missingFlag());
     }
     if (expands) {
-      Object read =
-          client.get(kind.path(entry.find(client))).param("expanded", "true").sendOk().json();
-      return show(
-          read instanceof JsonObject token ? token : new JsonObject(), meta.isOn(), terminal);
+      Request request = client.get(kind.path(entry.find(client))).param("expanded", "true");
+      return show(request.sendOk().object(), meta.isOn(), terminal);
     }
     JsonObject found =
         kind == AclKind.ROLE && !entry.isById()
@@ -81,6 +73,6 @@ public final class AclRead extends AclCommand {
       throw new CommandError(
           "Error reading role \"" + name + "\": " + response.unexpected().text());
     }
-    return response.json() instanceof JsonObject role ? role : new JsonObject();
+    return response.object();
   }
 }

@@ -15,7 +15,10 @@ public abstract class AclWriteCommand extends AclCommand {
   private final Flag meta = flags.toggle("meta", "Adds the hash and Raft indexes to the output");
 
   protected AclWriteCommand(AclKind kind, boolean creates) {
-    super(kind, RequestScope.NAMESPACE);
+    super(
+        kind,
+        RequestScope.NAMESPACE,
+        creates ? "Failed to create new " + kind.label() : "Failed to update " + kind.label());
     this.creates = creates;
   }
 
@@ -35,11 +38,6 @@ public abstract class AclWriteCommand extends AclCommand {
   protected abstract String id(JsonObject entry);
 
   @Override
-  protected String failure() {
-    return creates ? "Failed to create new " + kind.label() : "Failed to update " + kind.label();
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean _ = isJson();
     String missing = missingFlag();
@@ -48,8 +46,8 @@ public abstract class AclWriteCommand extends AclCommand {
     }
     JsonObject entry = entry(client, terminal);
     String path = creates ? kind.path() : kind.path(id(entry));
-    Response response = submit(client.put(path), entry);
-    int status = show(stored(response), meta.isOn(), terminal);
+    Response response = client.put(path).jsonBody(entry).sendOk();
+    int status = show(response.object(), meta.isOn(), terminal);
     for (String warning : response.headers("X-Consul-Warning")) {
       if (!isAboutForeignRule(warning) || isInteractive()) {
         terminal.error("Warning: " + warning);

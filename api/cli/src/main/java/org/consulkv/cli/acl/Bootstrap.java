@@ -13,7 +13,7 @@ import org.consulkv.cli.json.JsonObject;
 /// `consul acl bootstrap`.
 public final class Bootstrap extends AclCommand {
   public Bootstrap() {
-    super(AclKind.TOKEN, RequestScope.DATACENTER);
+    super(AclKind.TOKEN, RequestScope.DATACENTER, "Failed ACL bootstrapping");
   }
 
   @Override
@@ -26,11 +26,6 @@ public final class Bootstrap extends AclCommand {
         FILE contains a UUID to use; - is standard input.
         """,
         "consul acl bootstrap");
-  }
-
-  @Override
-  protected String failure() {
-    return "Failed ACL bootstrapping";
   }
 
   @Override

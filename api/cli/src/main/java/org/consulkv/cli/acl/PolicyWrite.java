@@ -58,8 +58,7 @@ public final class PolicyWrite extends AclWriteCommand {
       String accessor = given;
       if (bySecret.isOn()) {
         accessor = "";
-        for (JsonObject candidate :
-            JsonObject.objectsOf(client.get(AclKind.TOKEN.listPath()).sendOk().json())) {
+        for (JsonObject candidate : client.get(AclKind.TOKEN.listPath()).sendOk().objects()) {
           accessor =
               candidate.text("SecretID").equals(given) ? candidate.text("AccessorID") : accessor;
         }
@@ -112,12 +111,8 @@ public final class PolicyWrite extends AclWriteCommand {
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject policy = update == null ? new JsonObject() : update.base(client, name.text());
-    if (name.isSet()) {
-      policy.put("Name", name.text());
-    }
-    if (description.isSet()) {
-      policy.put("Description", description.text());
-    }
+    name.copyTo(policy, "Name");
+    description.copyTo(policy, "Description");
     if (datacenters.isSet()) {
       policy.put("Datacenters", datacenters.all());
     }

@@ -62,12 +62,8 @@ public final class RoleWrite extends AclWriteCommand {
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject role = update == null ? new JsonObject() : update.base(client, name.text());
-    if (name.isSet()) {
-      role.put("Name", name.text());
-    }
-    if (description.isSet()) {
-      role.put("Description", description.text());
-    }
+    name.copyTo(role, "Name");
+    description.copyTo(role, "Description");
     GrantFlags.set(role, "Policies", grants.policies(client), true);
     GrantFlags.set(role, "ServiceIdentities", grants.services(), true);
     GrantFlags.set(role, "NodeIdentities", grants.nodes(), true);

@@ -1,7 +1,5 @@
 package org.consulkv.cli.acl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -10,12 +8,11 @@ import org.consulkv.cli.command.ExitCode;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// `consul acl set-agent-token`.
 public final class SetAgentToken extends ClientCommand {
   public SetAgentToken() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Failed to set ACL token");
   }
 
   @Override
@@ -40,11 +37,6 @@ public final class SetAgentToken extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Failed to set ACL token";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.size() != 2) {
       return terminal.fail(
@@ -65,8 +57,8 @@ public final class SetAgentToken extends ClientCommand {
     if (path.isEmpty()) {
       return terminal.fail("Unknown token type");
     }
-    String body = JsonWriter.compact(new JsonObject().put("Token", arguments.get(1)));
-    client.put("/v1/agent/token/" + path).body(body.getBytes(UTF_8)).sendOk().close();
+    JsonObject body = new JsonObject().put("Token", arguments.get(1));
+    client.put("/v1/agent/token/" + path).jsonBody(body).sendOk().close();
     terminal.print("ACL token \"" + type + "\" set successfully");
     return ExitCode.OK;
   }

@@ -23,7 +23,7 @@ final class TemplatedPolicyCommand extends AclCommand {
   private final HclReader hcl;
 
   TemplatedPolicyCommand(String verb, HclReader hcl) {
-    super(AclKind.POLICY, RequestScope.NAMESPACE);
+    super(AclKind.POLICY, RequestScope.NAMESPACE, "Failed to " + verb + " templated policies");
     this.verb = verb;
     name =
         verb.equals("list")
@@ -70,15 +70,10 @@ final class TemplatedPolicyCommand extends AclCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Failed to " + verb + " templated policies";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean json = isJson();
     if (name == null) {
-      JsonObject all = get(client, "/v1/acl/templated-policies");
+      JsonObject all = client.get("/v1/acl/templated-policies").sendOk().object();
       terminal.print(json ? JsonWriter.indented(all, JSON_INDENT) : String.join("\n", all.names()));
       return ExitCode.OK;
     }
@@ -100,7 +95,7 @@ final class TemplatedPolicyCommand extends AclCommand {
       return preview(name.text(), GrantFlags.variables(variables, ':'), client, terminal);
     }
     String encoded = PercentEncoding.key(name.text());
-    JsonObject template = get(client, "/v1/acl/templated-policy/name/" + encoded);
+    JsonObject template = client.get("/v1/acl/templated-policy/name/" + encoded).sendOk().object();
     terminal.print(json ? JsonWriter.indented(template, JSON_INDENT) : text(template));
     return ExitCode.OK;
   }
@@ -109,12 +104,6 @@ final class TemplatedPolicyCommand extends AclCommand {
     Request request =
         client.request("POST", "/v1/acl/templated-policy/preview/" + PercentEncoding.key(template));
     return show(send(request, values), false, terminal);
-  }
-
-  private static JsonObject get(Client client, String path) {
-    return client.get(path).sendOk().json() instanceof JsonObject object
-        ? object
-        : new JsonObject();
   }
 
   private static String text(JsonObject template) {

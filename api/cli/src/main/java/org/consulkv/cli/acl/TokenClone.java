@@ -15,7 +15,7 @@ public final class TokenClone extends AclCommand {
       flags.string("description", "TEXT", "Describes the copy; taken from the original if omitted");
 
   public TokenClone() {
-    super(AclKind.TOKEN, RequestScope.NAMESPACE);
+    super(AclKind.TOKEN, RequestScope.NAMESPACE, "Error cloning token");
   }
 
   @Override
@@ -27,11 +27,6 @@ public final class TokenClone extends AclCommand {
         The copy has its own accessor ID and secret.
         """,
         "consul acl token clone -accessor-id=5f1c -description='web, second site'");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error cloning token";
   }
 
   @Override

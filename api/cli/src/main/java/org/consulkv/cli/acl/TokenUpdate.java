@@ -75,9 +75,7 @@ public final class TokenUpdate extends AclWriteCommand {
   @Override
   protected JsonObject entry(Client client, Terminal terminal) {
     JsonObject token = kind.read(client, accessor.find(client));
-    if (description.isSet()) {
-      token.put("Description", description.text());
-    }
+    description.copyTo(token, "Description");
     if (upgrade.isOn()) {
       token.put("Rules", "");
     }

@@ -23,7 +23,7 @@ public final class TranslateRules extends ClientCommand {
   }
 
   public TranslateRules(Translator translator) {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error translating rules");
     this.translator = translator;
   }
 
@@ -37,11 +37,6 @@ public final class TranslateRules extends ClientCommand {
         result and contacts no agent, so the common options have no effect.
         """,
         "consul acl translate-rules @legacy.hcl");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error translating rules";
   }
 
   @Override

@@ -15,7 +15,7 @@ public final class AgentInfo extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public AgentInfo() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error querying agent");
   }
 
   @Override
@@ -31,15 +31,8 @@ public final class AgentInfo extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error querying agent";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    Object self = client.get("/v1/agent/self").sendOk().json();
-    JsonObject stats =
-        self instanceof JsonObject object ? object.object("Stats") : new JsonObject();
+    JsonObject stats = client.get("/v1/agent/self").sendOk().object().object("Stats");
     if (format.printed(stats, terminal)) {
       return ExitCode.OK;
     }

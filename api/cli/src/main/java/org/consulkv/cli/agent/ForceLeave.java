@@ -19,7 +19,7 @@ public final class ForceLeave extends ClientCommand {
       flags.toggle("wan", "Acts on the WAN pool, where NODE is NAME.DATACENTER");
 
   public ForceLeave() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error force leaving");
   }
 
   @Override
@@ -35,23 +35,14 @@ public final class ForceLeave extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error force leaving";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.size() != 1) {
       return failWithHelp("A single node name must be specified to force leave.", terminal);
     }
     Request request =
         client.put("/v1/agent/force-leave/" + PercentEncoding.segment(arguments.get(0)));
-    if (prune.isOn()) {
-      request.param("prune", "1");
-    }
-    if (wan.isOn()) {
-      request.param("wan", "1");
-    }
+    request.paramIf(prune.isOn(), "prune", "1");
+    request.paramIf(wan.isOn(), "wan", "1");
     request.sendOk().close();
     return ExitCode.OK;
   }

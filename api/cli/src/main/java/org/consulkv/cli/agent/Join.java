@@ -18,7 +18,7 @@ public final class Join extends ClientCommand {
       flags.toggle("wan", "Joins the WAN pool, which links the servers of several datacenters");
 
   public Join() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error joining");
   }
 
   @Override
@@ -31,11 +31,6 @@ public final class Join extends ClientCommand {
         command succeeds if the agent could join through at least one of them.
         """,
         "consul join 10.0.0.1 10.0.0.2");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error joining";
   }
 
   @Override

@@ -11,7 +11,7 @@ import org.consulkv.cli.command.Terminal;
 /// `consul leave`.
 public final class Leave extends ClientCommand {
   public Leave() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error leaving");
   }
 
   @Override
@@ -30,11 +30,6 @@ public final class Leave extends ClientCommand {
   protected String describeSurplus() {
     return "It stops the agent that it calls. To remove another, failed one: consul force-leave"
         + " NODE";
-  }
-
-  @Override
-  protected String failure() {
-    return "Error leaving";
   }
 
   @Override

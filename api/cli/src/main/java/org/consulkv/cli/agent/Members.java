@@ -40,7 +40,7 @@ public final class Members extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public Members() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error retrieving members");
   }
 
   @Override
@@ -57,11 +57,6 @@ public final class Members extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error retrieving members";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Pattern wanted = GoRegexp.compile(status.text(), "Failed to compile status regexp");
     Request request = client.get("/v1/agent/members");
@@ -70,11 +65,9 @@ public final class Members extends ClientCommand {
     } else if (!segment.text().isEmpty()) {
       request.param("segment", segment.text());
     }
-    if (!filter.text().isEmpty()) {
-      request.param("filter", filter.text());
-    }
+    request.paramIfGiven("filter", filter.text());
     List<Member> members = new ArrayList<>();
-    for (JsonObject json : JsonObject.objectsOf(request.sendOk().json())) {
+    for (JsonObject json : request.sendOk().objects()) {
       Member member = Member.of(json);
       if (wanted.matcher(member.status()).find()) {
         members.add(member);

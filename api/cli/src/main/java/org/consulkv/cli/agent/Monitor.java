@@ -30,7 +30,7 @@ public final class Monitor extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public Monitor() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error starting monitor");
   }
 
   @Override
@@ -46,16 +46,9 @@ public final class Monitor extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error starting monitor";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     Request request = client.get("/v1/agent/monitor").param("loglevel", logLevel.text());
-    if (isJson()) {
-      request.param("logjson", "true");
-    }
+    request.paramIf(isJson(), "logjson", "true");
     try (InterruptHandler _ = InterruptHandler.exitsWith(ExitCode.OK);
         Response response = request.sendOk()) {
       copy(response.body(), terminal);

@@ -11,7 +11,7 @@ import org.consulkv.cli.command.Terminal;
 /// `consul reload`.
 public final class Reload extends ClientCommand {
   public Reload() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error reloading");
   }
 
   @Override
@@ -24,11 +24,6 @@ public final class Reload extends ClientCommand {
         values until the agent restarts; its log names those that have changed.
         """,
         "consul reload");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error reloading";
   }
 
   @Override

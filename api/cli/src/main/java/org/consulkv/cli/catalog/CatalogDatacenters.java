@@ -15,7 +15,7 @@ public final class CatalogDatacenters extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public CatalogDatacenters() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error listing datacenters");
   }
 
   @Override
@@ -28,11 +28,6 @@ public final class CatalogDatacenters extends ClientCommand {
         servers know from the WAN pool.
         """,
         "consul catalog datacenters");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error listing datacenters";
   }
 
   @Override

@@ -35,7 +35,7 @@ public final class CatalogNodes extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public CatalogNodes() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error listing nodes");
   }
 
   @Override
@@ -51,11 +51,6 @@ public final class CatalogNodes extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error listing nodes";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean byService = !service.text().isEmpty();
     Request request =
@@ -64,13 +59,9 @@ public final class CatalogNodes extends ClientCommand {
                 ? "/v1/catalog/service/" + PercentEncoding.segment(service.text())
                 : "/v1/catalog/nodes");
     NodeMeta.add(request, nodeMeta);
-    if (!near.text().isEmpty()) {
-      request.param("near", near.text());
-    }
-    if (!filter.text().isEmpty()) {
-      request.param("filter", filter.text());
-    }
-    List<JsonObject> nodes = new ArrayList<>(JsonObject.objectsOf(request.sendOk().json()));
+    request.paramIfGiven("near", near.text());
+    request.paramIfGiven("filter", filter.text());
+    List<JsonObject> nodes = new ArrayList<>(request.sendOk().objects());
     if (nodes.isEmpty() && !format.isJson()) {
       terminal.error("No nodes match the given query - try expanding your search.");
       return ExitCode.OK;

@@ -24,7 +24,7 @@ public final class CatalogService extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public CatalogService() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error listing instances");
   }
 
   @Override
@@ -41,11 +41,6 @@ public final class CatalogService extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error listing instances";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.isEmpty() || arguments.getFirst().isEmpty()) {
       return terminal.fail("Missing SERVICE argument. \"consul catalog services\" lists the names");
@@ -55,8 +50,7 @@ public final class CatalogService extends ClientCommand {
     Request request = client.get("/v1/health/service/" + PercentEncoding.segment(name));
     tags.all().forEach(tag -> request.param("tag", tag));
     List<JsonObject> instances =
-        JsonObject.objectsOf(
-            (passing.isOn() ? request.param("passing", "") : request).sendOk().json());
+        (passing.isOn() ? request.param("passing", "") : request).sendOk().objects();
     if (format.printed(instances, terminal)) {
       return ExitCode.OK;
     }

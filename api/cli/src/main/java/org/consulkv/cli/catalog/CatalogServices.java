@@ -30,7 +30,7 @@ public final class CatalogServices extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public CatalogServices() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error listing services");
   }
 
   @Override
@@ -47,11 +47,6 @@ public final class CatalogServices extends ClientCommand {
   @Override
   protected String describeSurplus() {
     return "\"consul catalog service SERVICE\" lists the instances of one service.";
-  }
-
-  @Override
-  protected String failure() {
-    return "Error listing services";
   }
 
   @Override
@@ -78,24 +73,20 @@ public final class CatalogServices extends ClientCommand {
     Request request = client.get("/v1/catalog/services");
     NodeMeta.add(request, nodeMeta);
     Map<String, Set<String>> found = new TreeMap<>();
-    if (request.sendOk().json() instanceof JsonObject services) {
-      for (String name : services.names()) {
-        add(found, name, services.list(name));
-      }
+    JsonObject services = request.sendOk().object();
+    for (String name : services.names()) {
+      add(found, name, services.list(name));
     }
     return found;
   }
 
   private Map<String, Set<String>> onNode(Client client) {
     Map<String, Set<String>> found = new TreeMap<>();
-    Object answer =
-        client.get("/v1/catalog/node/" + PercentEncoding.segment(node.text())).sendOk().json();
-    if (answer instanceof JsonObject onNode) {
-      JsonObject services = onNode.object("Services");
-      for (String id : services.names()) {
-        JsonObject service = services.object(id);
-        add(found, service.text("Service"), service.list("Tags"));
-      }
+    Request request = client.get("/v1/catalog/node/" + PercentEncoding.segment(node.text()));
+    JsonObject services = request.sendOk().object().object("Services");
+    for (String id : services.names()) {
+      JsonObject service = services.object(id);
+      add(found, service.text("Service"), service.list("Tags"));
     }
     return found;
   }

@@ -33,7 +33,7 @@ public final class Maint extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public Maint() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error querying Consul agent");
   }
 
   @Override
@@ -52,11 +52,6 @@ public final class Maint extends ClientCommand {
         "consul maint -enable -service=web-1 -reason='disk replacement'",
         "consul maint -disable -service=web-1",
         "consul maint -enable -node=db-2 -reason='kernel update'");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error querying Consul agent";
   }
 
   @Override
@@ -110,14 +105,11 @@ public final class Maint extends ClientCommand {
   }
 
   private int show(Client client, Terminal terminal) {
-    Object self = client.get("/v1/agent/self").sendOk().json();
-    Object checks = client.get("/v1/agent/checks").sendOk().json();
+    JsonObject config = client.get("/v1/agent/self").sendOk().object().object("Config");
+    JsonObject checks = client.get("/v1/agent/checks").sendOk().object();
     List<JsonObject> found = new ArrayList<>();
-    if (checks instanceof JsonObject all) {
-      String name = self instanceof JsonObject o ? o.object("Config").text("NodeName") : "";
-      for (String id : all.names()) {
-        found.add(all.object(id).put("Node", name).put("CheckID", id));
-      }
+    for (String id : checks.names()) {
+      found.add(checks.object(id).put("Node", config.text("NodeName")).put("CheckID", id));
     }
     return print(found, terminal);
   }
@@ -129,7 +121,7 @@ public final class Maint extends ClientCommand {
           "Node " + Quoting.go(node.text()) + " does not exist, or the token may not read it");
     }
     String path = "/v1/health/node/" + PercentEncoding.segment(found.object("Node").text("Node"));
-    return print(JsonObject.objectsOf(client.get(path).sendOk().json()), terminal);
+    return print(client.get(path).sendOk().objects(), terminal);
   }
 
   /// Prints those of the checks that stand for maintenance mode.

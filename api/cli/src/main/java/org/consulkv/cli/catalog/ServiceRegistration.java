@@ -1,7 +1,5 @@
 package org.consulkv.cli.catalog;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
@@ -9,7 +7,6 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// One instance with a TTL check on an agent, which may lose it at any time.
 ///
@@ -45,7 +42,7 @@ final class ServiceRegistration {
             .withTimeout(TIMEOUT)
             .put("/v1/agent/service/register")
             .param("replace-existing-checks", "true")
-            .body(JsonWriter.compact(service).getBytes(UTF_8))
+            .jsonBody(service)
             .send();
     registered = response.status() == 200;
     return response;
@@ -93,9 +90,7 @@ final class ServiceRegistration {
   }
 
   private static void requireOk(Response response) {
-    if (response.status() != 200) {
-      throw response.unexpected();
-    }
+    response.expect(200);
     response.close();
   }
 }

@@ -22,7 +22,7 @@ public final class ServicesDeregister extends ClientCommand {
   private final HclReader hcl;
 
   public ServicesDeregister(HclReader hcl) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error deregistering service");
     this.hcl = hcl;
   }
 
@@ -37,11 +37,6 @@ public final class ServicesDeregister extends ClientCommand {
         """,
         "consul services deregister -id=web-1",
         "consul services deregister web.hcl");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error deregistering service";
   }
 
   @Override

@@ -1,6 +1,5 @@
 package org.consulkv.cli.catalog;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// `consul services register`.
 public final class ServicesRegister extends ClientCommand {
@@ -23,7 +21,7 @@ public final class ServicesRegister extends ClientCommand {
   private final HclReader hcl;
 
   public ServicesRegister(HclReader hcl) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error registering service");
     this.hcl = hcl;
   }
 
@@ -50,11 +48,6 @@ public final class ServicesRegister extends ClientCommand {
           "Define health checks in a file, or start the program with \"consul services run\".");
     }
     return ExitCode.FAILED;
-  }
-
-  @Override
-  protected String failure() {
-    return "Error registering service";
   }
 
   @Override
@@ -85,11 +78,7 @@ public final class ServicesRegister extends ClientCommand {
     for (JsonObject service : services) {
       String shown = JsonObject.textOf(service.find("Name"));
       try {
-        client
-            .put("/v1/agent/service/register")
-            .body(JsonWriter.compact(service).getBytes(StandardCharsets.UTF_8))
-            .sendOk()
-            .close();
+        client.put("/v1/agent/service/register").jsonBody(service).sendOk().close();
       } catch (ClientError e) {
         return terminal.fail("Error registering service " + Quoting.go(shown) + ": " + e.text());
       }

@@ -75,7 +75,7 @@ public final class ServicesRun extends ClientCommand {
           "Keeps the instance critical until -port accepts TCP connections");
 
   public ServicesRun() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error registering service");
   }
 
   private Flag duration(String name, String byDefault, String description) {
@@ -108,11 +108,6 @@ public final class ServicesRun extends ClientCommand {
         """,
         "consul services run -name=web -port=8080 -- ./web",
         "consul services run -name=api -port=9000 -http=http://localhost:9000/up -- ./api");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error registering service";
   }
 
   @Override

@@ -3,8 +3,6 @@ package org.consulkv.cli.client;
 /// A request that failed or was answered with an unexpected status. The message names the request
 /// and the reason.
 public final class ClientError extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final boolean refusal;
 
   public ClientError(String message) {

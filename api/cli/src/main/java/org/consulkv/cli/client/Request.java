@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.consulkv.base.http.HttpProxy;
 import org.consulkv.base.http.ProxySettings;
 import org.consulkv.base.http.UserInfo;
+import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// An HTTP request. It can be sent once.
@@ -61,12 +62,6 @@ public final class Request {
     paramIfGiven("partition", config.partition());
   }
 
-  private void paramIfGiven(String name, String value) {
-    if (!value.isEmpty()) {
-      Request _ = param(name, value);
-    }
-  }
-
   /// Adds a query parameter. Parameters are sent in the order of their names.
   public Request param(String name, String value) {
     String pair = PercentEncoding.query(name) + "=" + PercentEncoding.query(value);
@@ -78,6 +73,18 @@ public final class Request {
     return this;
   }
 
+  /// Adds a query parameter if the condition holds.
+  public void paramIf(boolean condition, String name, String value) {
+    if (condition) {
+      Request _ = param(name, value);
+    }
+  }
+
+  /// Adds a query parameter unless its value is empty.
+  public void paramIfGiven(String name, String value) {
+    paramIf(!value.isEmpty(), name, value);
+  }
+
   public Request header(String name, String value) {
     headers.append(name).append(": ").append(value).append("\r\n");
     return this;
@@ -86,6 +93,11 @@ public final class Request {
   public Request body(byte[] bytes) {
     body = bytes;
     return this;
+  }
+
+  /// Sets the body to a value that [JsonWriter] accepts.
+  public Request jsonBody(Object json) {
+    return body(JsonWriter.compact(json).getBytes(StandardCharsets.UTF_8));
   }
 
   /// Sets a body that is read while it is sent, and again if the request is repeated.
@@ -246,9 +258,7 @@ public final class Request {
   /// Sends the request. Throws [ClientError] unless the status is 200.
   public Response sendOk() {
     Response response = send();
-    if (response.status() != 200) {
-      throw response.unexpected();
-    }
+    response.expect(200);
     return response;
   }
 

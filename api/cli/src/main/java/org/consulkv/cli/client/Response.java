@@ -269,6 +269,34 @@ public final class Response implements AutoCloseable {
     }
   }
 
+  /// Like [#json], for an object. Any other value is read as an empty object.
+  public JsonObject object() {
+    return json() instanceof JsonObject object ? object : new JsonObject();
+  }
+
+  /// Like [#object], but throws [ClientError] for any other value.
+  public JsonObject requiredObject() {
+    if (json() instanceof JsonObject object) {
+      return object;
+    }
+    throw new ClientError("the response is not a JSON object");
+  }
+
+  /// Like [#json], for the objects of a list. Any other value is read as an empty list.
+  public List<JsonObject> objects() {
+    return JsonObject.objectsOf(json());
+  }
+
+  /// Throws [#unexpected] unless the status is one of these.
+  public void expect(int... statuses) {
+    for (int expected : statuses) {
+      if (status == expected) {
+        return;
+      }
+    }
+    throw unexpected();
+  }
+
   /// Returns the error for an unexpected status, with the body as the reason.
   public ClientError unexpected() {
     // The API keeps Consul's text for a body that is too large, whose link does not describe this

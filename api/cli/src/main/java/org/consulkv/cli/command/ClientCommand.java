@@ -8,14 +8,18 @@ import org.consulkv.cli.flag.FlagSet;
 /// A command that sends requests to an agent.
 public abstract class ClientCommand extends Command {
   private final ClientFlags clientFlags;
+  private final String failure;
 
   /// @param scope selects the common flags that the command accepts
-  protected ClientCommand(RequestScope scope) {
+  /// @param failure the start of the message if a request fails, such as "Error leaving"
+  protected ClientCommand(RequestScope scope, String failure) {
+    this.failure = failure;
     clientFlags = ClientFlags.declare(flags, scope);
   }
 
-  /// The start of the message if a request fails, such as "Error leaving".
-  protected abstract String failure();
+  protected final String failure() {
+    return failure;
+  }
 
   /// Runs the command. Errors of the client may be thrown.
   protected abstract int run(List<String> arguments, Client client, Terminal terminal);

@@ -21,7 +21,6 @@ import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
-import org.consulkv.cli.json.JsonObject;
 
 /// `consul debug`.
 public final class Debug extends ClientCommand {
@@ -55,7 +54,7 @@ public final class Debug extends ClientCommand {
 
   /// @param pause waits between two rounds
   Debug(RetryDelay pause) {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error querying target agent");
     this.pause = pause;
   }
 
@@ -81,11 +80,6 @@ public final class Debug extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error querying target agent";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     List<String> targets = targets();
     requireAtLeast(duration, SHORTEST_DURATION);
@@ -94,8 +88,8 @@ public final class Debug extends ClientCommand {
     Path file = Path.of(folder + ".tar.gz");
     requireMissing(archive.isOn() ? file : folder);
     requireMissing(folder);
-    Object self = client.get("/v1/agent/self").sendOk().json();
-    String version = self instanceof JsonObject agent ? agent.object("Config").text("Version") : "";
+    String version =
+        client.get("/v1/agent/self").sendOk().object().object("Config").text("Version");
     announce(terminal, version, archive.isOn() ? file : folder, targets);
     var collector = new DebugCollector(client, folder, Set.copyOf(targets), pause, terminal);
     try (InterruptHandler interrupts = InterruptHandler.watch(TIME_TO_SAVE)) {

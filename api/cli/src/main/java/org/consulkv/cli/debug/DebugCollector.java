@@ -78,12 +78,8 @@ final class DebugCollector {
     if (!targets.contains(target)) {
       return;
     }
-    try (Response response = client.get(path).send()) {
-      if (response.status() == 200) {
-        Files.write(folder.resolve(file), response.bytes());
-      } else {
-        throw response.unexpected();
-      }
+    try (Response response = client.get(path).sendOk()) {
+      Files.write(folder.resolve(file), response.bytes());
     } catch (ClientError e) {
       terminal.error("Error capturing " + target + ": " + e.text());
     }

@@ -4,8 +4,6 @@ import org.consulkv.base.text.Quoting;
 
 /// An error at one line of a file that is expanded into keys.
 final class MalformedFile extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   MalformedFile(int line, String reason) {
     super(line + ": " + reason, null, false, false);
   }

@@ -34,7 +34,7 @@ public final class Doctor extends ClientCommand {
       flags.list("ignore", "ID", "Ignores a kind of finding, such as no-recent-snapshot");
 
   public Doctor() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error examining the agent");
   }
 
   @Override
@@ -56,11 +56,6 @@ public final class Doctor extends ClientCommand {
         """,
         "consul doctor",
         "consul doctor -format=json -ignore=no-recent-snapshot");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error examining the agent";
   }
 
   @Override

@@ -13,7 +13,6 @@ import org.consulkv.cli.command.GoRegexp;
 import org.consulkv.cli.command.RequestScope;
 import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
-import org.consulkv.cli.json.JsonObject;
 
 /// `consul event`.
 public final class Event extends ClientCommand {
@@ -27,7 +26,7 @@ public final class Event extends ClientCommand {
       flags.string("tag", "REGEXP", "With -service, only if that service has a matching tag");
 
   public Event() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error firing event");
   }
 
   @Override
@@ -49,11 +48,6 @@ public final class Event extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error firing event";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (name.text().isEmpty()) {
       return failWithHelp("Event name must be specified", terminal);
@@ -69,15 +63,12 @@ public final class Event extends ClientCommand {
     }
     Request request = client.put("/v1/event/fire/" + PercentEncoding.segment(name.text()));
     for (Flag filter : List.of(node, service, tag)) {
-      if (!filter.text().isEmpty()) {
-        request.param(filter.name(), filter.text());
-      }
+      request.paramIfGiven(filter.name(), filter.text());
     }
     if (!arguments.isEmpty()) {
       request.body(Ascii.bytes(arguments.get(0)));
     }
-    Object fired = request.sendOk().json();
-    terminal.print("Event ID: " + (fired instanceof JsonObject event ? event.text("ID") : ""));
+    terminal.print("Event ID: " + request.sendOk().object().text("ID"));
     return ExitCode.OK;
   }
 }

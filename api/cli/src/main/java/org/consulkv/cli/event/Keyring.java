@@ -1,9 +1,7 @@
 package org.consulkv.cli.event;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
 import org.consulkv.cli.command.CommandHelp;
@@ -14,7 +12,6 @@ import org.consulkv.cli.command.Terminal;
 import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// `consul keyring`.
 public final class Keyring extends ClientCommand {
@@ -43,7 +40,7 @@ public final class Keyring extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public Keyring() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "error");
   }
 
   @Override
@@ -60,11 +57,6 @@ public final class Keyring extends ClientCommand {
         """,
         "consul keyring -list",
         "consul keyring -install=\"$NEW_KEY\"");
-  }
-
-  @Override
-  protected String failure() {
-    return "error";
   }
 
   @Override
@@ -112,8 +104,7 @@ public final class Keyring extends ClientCommand {
   }
 
   private int send(Request request, String key) {
-    String body = JsonWriter.compact(new JsonObject().put("Key", key));
-    relayed(request).body(body.getBytes(StandardCharsets.UTF_8)).sendOk().close();
+    relayed(request).jsonBody(new JsonObject().put("Key", key)).sendOk().close();
     return ExitCode.OK;
   }
 
@@ -125,19 +116,12 @@ public final class Keyring extends ClientCommand {
 
   private int show(Client client, Terminal terminal) {
     Request request = relayed(client.get("/v1/operator/keyring"));
-    if (localOnly.isOn()) {
-      request.param("local-only", "true");
-    }
-    Object rings;
-    try {
-      rings = request.sendOk().json();
-    } catch (ClientError e) {
-      return terminal.fail("error: " + e.text());
-    }
-    if (format.printed(JsonObject.objectsOf(rings), terminal)) {
+    request.paramIf(localOnly.isOn(), "local-only", "true");
+    List<JsonObject> rings = request.sendOk().objects();
+    if (format.printed(rings, terminal)) {
       return ExitCode.OK;
     }
-    for (JsonObject ring : JsonObject.objectsOf(rings)) {
+    for (JsonObject ring : rings) {
       String pool =
           ring.isTrue("WAN")
               ? "WAN"

@@ -22,7 +22,7 @@ public final class Rtt extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public Rtt() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error getting coordinates");
   }
 
   @Override
@@ -36,11 +36,6 @@ public final class Rtt extends ClientCommand {
         """,
         "consul rtt web-1 db-1",
         "consul rtt -wan server-1.dc1 server-1.dc2");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error getting coordinates";
   }
 
   @Override
@@ -70,16 +65,13 @@ public final class Rtt extends ClientCommand {
   }
 
   private String self(Client client) {
-    Object self = client.get("/v1/agent/self").sendOk().json();
-    JsonObject config =
-        self instanceof JsonObject object ? object.object("Config") : new JsonObject();
+    JsonObject config = client.get("/v1/agent/self").sendOk().object().object("Config");
     String name = config.text("NodeName");
     return wan.isOn() ? name + "." + config.text("Datacenter") : name;
   }
 
   private static Coordinate inLan(Client client, String name) {
-    for (JsonObject entry :
-        JsonObject.objectsOf(client.get("/v1/coordinate/nodes").sendOk().json())) {
+    for (JsonObject entry : client.get("/v1/coordinate/nodes").sendOk().objects()) {
       if (entry.text("Node").equals(name)) {
         return Coordinate.of(entry.object("Coord"));
       }
@@ -94,8 +86,7 @@ public final class Rtt extends ClientCommand {
     }
     String datacenter = name.substring(dot + 1);
     String node = name.substring(0, dot);
-    for (JsonObject area :
-        JsonObject.objectsOf(client.get("/v1/coordinate/datacenters").sendOk().json())) {
+    for (JsonObject area : client.get("/v1/coordinate/datacenters").sendOk().objects()) {
       if (!area.text("Datacenter").equals(datacenter)) {
         continue;
       }

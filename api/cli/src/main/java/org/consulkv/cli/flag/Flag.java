@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
 import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.json.JsonObject;
 
 /// The declaration of a flag, from which its line in the help is derived, and its values from the
 /// command line.
@@ -120,6 +121,13 @@ public final class Flag {
   public Duration duration() {
     String text = text();
     return text.isEmpty() ? Duration.ZERO : GoDuration.parse(text);
+  }
+
+  /// Sets a field to the flag's text, if the command line has the flag.
+  public void copyTo(JsonObject object, String field) {
+    if (isSet()) {
+      object.put(field, text());
+    }
   }
 
   /// Records whether the command has used the flag. Reading its value counts as a use.

@@ -2,8 +2,6 @@ package org.consulkv.cli.flag;
 
 /// Invalid flags on the command line. The message has the wording of Go's `flag` package.
 public final class FlagError extends Exception {
-  private static final long serialVersionUID = 1L;
-
   FlagError(String message) {
     super(message, null, false, false);
   }

@@ -20,10 +20,8 @@ final class BelowThreshold {
       if (response.status() == 404 || response.status() == 403) {
         return List.of();
       }
-      if (response.status() != 200) {
-        throw response.unexpected();
-      }
-      return JsonObject.objectsOf(response.json()).stream()
+      response.expect(200);
+      return response.objects().stream()
           .filter(one -> service.isEmpty() || FoldedName.same(one.text("Service"), service))
           .map(BelowThreshold::describe)
           .toList();

@@ -21,12 +21,8 @@ final class BrakeHolds {
       if (response.status() == 404 || response.status() == 403) {
         return List.of();
       }
-      if (response.status() != 200) {
-        throw response.unexpected();
-      }
-      if (!(response.json() instanceof JsonObject report)) {
-        throw new ClientError("the response is not a JSON object");
-      }
+      response.expect(200);
+      JsonObject report = response.requiredObject();
 
       List<String> lines = new ArrayList<>();
       report.objects("Holds").stream()

@@ -31,9 +31,7 @@ record CheckedKeys(
     boolean filtered = false;
     do {
       Request request = client.get("/v1/internal/ui/folder-health");
-      if (namesPassing) {
-        request = request.param("all", "");
-      }
+      request.paramIf(namesPassing, "all", "");
       if (!after.isEmpty()) {
         request = request.param("after", after);
       } else if (!index.isEmpty()) {
@@ -44,9 +42,7 @@ record CheckedKeys(
         if (response.status() == 404 || response.status() == 403) {
           return NONE;
         }
-        if (response.status() != 200) {
-          throw response.unexpected();
-        }
+        response.expect(200);
         if (!(response.json() instanceof JsonObject page)) {
           throw new ClientError("the health of keys is not a JSON object");
         }

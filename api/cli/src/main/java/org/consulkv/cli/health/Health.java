@@ -43,7 +43,7 @@ public final class Health extends ClientCommand {
   }
 
   Health(Supplier<Instant> clock, RetryDelay delay) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error reading health");
     this.clock = clock;
     this.delay = delay;
   }
@@ -70,11 +70,6 @@ public final class Health extends ClientCommand {
         "consul health",
         "consul health -watch web",
         "consul health -all -format=json web");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error reading health";
   }
 
   @Override
@@ -164,15 +159,13 @@ public final class Health extends ClientCommand {
           return Result.of(response, found.objects("Checks"), found.number("Omitted"), keys);
         }
         // Consul and release 1.0 answer 404, and a blocked endpoint 403.
-        if (response.status() != 404 && response.status() != 403) {
-          throw response.unexpected();
-        }
+        response.expect(404, 403);
       }
     }
     String path = service.isEmpty() ? "state/any" : "service/" + PercentEncoding.segment(service);
     Response response =
         options.apply(client.get("/v1/health/" + path).param("details", "")).sendOk();
-    return Result.of(response, JsonObject.objectsOf(response.json()), 0, keys);
+    return Result.of(response, response.objects(), 0, keys);
   }
 
   /// Every cluster has checks, so an empty list does not mean that all is well.

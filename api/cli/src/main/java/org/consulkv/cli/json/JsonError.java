@@ -2,8 +2,6 @@ package org.consulkv.cli.json;
 
 /// Invalid JSON. The message has the wording of Go's `encoding/json`.
 public final class JsonError extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final int line;
 
   public JsonError(String message) {

@@ -109,9 +109,7 @@ final class BindingFlags {
         new JsonObject()
             .put("Checks", named.all().stream().map(BindingFlags::reference).toList())
             .put("Check", definition);
-    if (probeFrom.isSet()) {
-      binding.put("ProbeFrom", probeFrom.text());
-    }
+    probeFrom.copyTo(binding, "ProbeFrom");
     return deleteAfter.isSet() ? binding.put("DeleteAfter", deleteAfter.text()) : binding;
   }
 

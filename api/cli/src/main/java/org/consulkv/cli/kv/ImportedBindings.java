@@ -64,9 +64,7 @@ final class ImportedBindings {
     if (agentNode == null) {
       try {
         agentNode =
-            client.get("/v1/agent/self").sendOk().json() instanceof JsonObject self
-                ? self.object("Config").text("NodeName")
-                : "";
+            client.get("/v1/agent/self").sendOk().object().object("Config").text("NodeName");
       } catch (ClientError e) {
         throw new CommandError(
             "Error! Failed to read the agent's node name, which -foreign-checks=adopt does not"

@@ -1,7 +1,6 @@
 package org.consulkv.cli.kv;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.PercentEncoding;
@@ -17,7 +16,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
 
 /// `consul kv bind`.
 public final class KvBind extends ClientCommand {
@@ -26,7 +24,7 @@ public final class KvBind extends ClientCommand {
       flags.string("check-file", "FILE", "Adds the check that this JSON file defines");
 
   public KvBind() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed binding");
   }
 
   @Override
@@ -48,16 +46,11 @@ public final class KvBind extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error! Failed binding";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
     Request request = client.put("/v1/kv-health/" + PercentEncoding.key(key));
     if (checkFile.isSet()) {
-      request.body(JsonWriter.compact(binding.with(definition())).getBytes(StandardCharsets.UTF_8));
+      request.jsonBody(binding.with(definition()));
     } else if (binding.isSet()) {
       binding.addTo(request);
     } else {

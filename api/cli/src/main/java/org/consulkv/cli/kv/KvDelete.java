@@ -25,7 +25,7 @@ public final class KvDelete extends ClientCommand {
       flags.toggle("recurse", "Deletes all keys that start with KEY; not with -cas");
 
   public KvDelete() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed deleting");
   }
 
   @Override
@@ -44,11 +44,6 @@ public final class KvDelete extends ClientCommand {
         """,
         "consul kv delete app/color",
         "consul kv delete -recurse app/");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed deleting";
   }
 
   @Override

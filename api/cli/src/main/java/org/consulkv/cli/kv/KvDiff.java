@@ -36,7 +36,7 @@ public final class KvDiff extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public KvDiff() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error querying Consul agent");
   }
 
   @Override
@@ -54,11 +54,6 @@ public final class KvDiff extends ClientCommand {
         "consul kv diff app/color",
         "consul kv diff -from=5m app/color",
         "consul kv diff -recurse -from=2026-01-31T08:00:00Z app/");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error querying Consul agent";
   }
 
   @Override
@@ -96,9 +91,7 @@ public final class KvDiff extends ClientCommand {
 
   private Response read(Client client, String key, String point) {
     Request request = client.get("/v1/kv/" + PercentEncoding.key(key)).param("at", point);
-    if (recurse.isOn()) {
-      request.param("recurse", "");
-    }
+    request.paramIf(recurse.isOn(), "recurse", "");
     return KvPair.orExplained(request.send()).downloaded();
   }
 

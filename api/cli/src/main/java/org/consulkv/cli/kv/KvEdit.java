@@ -28,12 +28,7 @@ public final class KvEdit extends ClientCommand {
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(5);
 
   public KvEdit() {
-    super(RequestScope.NAMESPACE);
-  }
-
-  @Override
-  protected String failure() {
-    return "Error editing the key";
+    super(RequestScope.NAMESPACE, "Error editing the key");
   }
 
   @Override

@@ -23,7 +23,7 @@ public final class KvExport extends ClientCommand {
   private final Flag noChecks = flags.toggle("no-checks", "Omits the checks of keys");
 
   public KvExport() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error querying Consul agent");
     acceptJsonFormat();
   }
 
@@ -38,11 +38,6 @@ public final class KvExport extends ClientCommand {
         read. It fails if the token may not see the checks of one of them.
         """,
         "consul kv export app/ > app.json");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error querying Consul agent";
   }
 
   @Override

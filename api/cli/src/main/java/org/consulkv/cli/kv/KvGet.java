@@ -54,7 +54,7 @@ public final class KvGet extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public KvGet() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error querying Consul agent");
   }
 
   @Override
@@ -83,11 +83,6 @@ public final class KvGet extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error querying Consul agent";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.of(arguments);
     if (key.isEmpty() && !keys.isOn() && !recurse.isOn()) {
@@ -105,16 +100,10 @@ public final class KvGet extends ClientCommand {
           "Error! -filter, -depth, -count, -limit and -cursor require -keys or -recurse");
     }
     for (Flag flag : listFlags) {
-      if (flag.isSet()) {
-        request.param(flag.name(), flag.text());
-      }
+      request.paramIf(flag.isSet(), flag.name(), flag.text());
     }
-    if (at.isSet()) {
-      request.param("at", at.text());
-    }
-    if (passing.isOn()) {
-      request.param("passing", "");
-    }
+    request.paramIf(at.isSet(), "at", at.text());
+    request.paramIf(passing.isOn(), "passing", "");
     if (ttl.isOn()) {
       return list
           ? terminal.fail("Error! -ttl requires a single key")
@@ -172,7 +161,7 @@ public final class KvGet extends ClientCommand {
     if (response.status() == KvPair.NOT_FOUND) {
       return missing(client, key, terminal);
     }
-    String remaining = JsonObject.objectsOf(response.json()).getFirst().text("ExpiresIn");
+    String remaining = response.objects().getFirst().text("ExpiresIn");
     if (remaining.isEmpty()) {
       return terminal.fail("Error! Key has no TTL: " + key);
     }

@@ -31,7 +31,7 @@ public final class KvHealth extends ClientCommand {
   private Severity worst = Severity.PASSING;
 
   public KvHealth() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error querying Consul agent");
   }
 
   @Override
@@ -48,11 +48,6 @@ public final class KvHealth extends ClientCommand {
         """,
         "consul kv health backends/",
         "consul kv health -format=json config/db/primary");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error querying Consul agent";
   }
 
   @Override

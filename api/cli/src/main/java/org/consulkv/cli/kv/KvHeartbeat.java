@@ -27,7 +27,7 @@ public final class KvHeartbeat extends ClientCommand {
           "every", FlagKind.DURATION, "0s", "Keeps running, and repeats the heartbeat this often");
 
   public KvHeartbeat() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed sending the heartbeat");
   }
 
   @Override
@@ -45,11 +45,6 @@ public final class KvHeartbeat extends ClientCommand {
         "consul kv heartbeat workers/a",
         "consul kv heartbeat -every=5s workers/a",
         "consul kv heartbeat -status=warning -note='queue is long' workers/a");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed sending the heartbeat";
   }
 
   @Override

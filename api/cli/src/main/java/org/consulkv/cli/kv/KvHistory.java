@@ -32,7 +32,7 @@ public final class KvHistory extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public KvHistory() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error querying Consul agent");
   }
 
   @Override
@@ -52,27 +52,18 @@ public final class KvHistory extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error querying Consul agent";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, recurse.isOn());
     Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key));
-    if (limit.isSet()) {
-      request.param("limit", limit.text());
-    }
-    if (recurse.isOn()) {
-      request.param("recurse", "");
-    }
+    request.paramIf(limit.isSet(), "limit", limit.text());
+    request.paramIf(recurse.isOn(), "recurse", "");
     Response response = KvPair.orExplained(request.send());
     if (response.status() == KvPair.NOT_FOUND) {
       terminal.error("Error! No history exists for: " + key);
       KeyArgument.noteNeighbour(client, key, terminal);
       return ExitCode.FAILED;
     }
-    List<JsonObject> versions = JsonObject.objectsOf(response.json());
+    List<JsonObject> versions = response.objects();
     if (format.printed(versions, terminal)) {
       return ExitCode.OK;
     }

@@ -32,7 +32,7 @@ public final class KvImport extends ClientCommand {
           "foreign-checks", "ACTION", "For key checks that run on other nodes: adopt or drop");
 
   public KvImport() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed writing data");
   }
 
   @Override
@@ -51,11 +51,6 @@ public final class KvImport extends ClientCommand {
         """,
         "consul kv import @app.json",
         "consul kv export app/ | consul kv import -prefix=copy -");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed writing data";
   }
 
   @Override

@@ -27,12 +27,7 @@ public final class KvLs extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public KvLs() {
-    super(RequestScope.NAMESPACE);
-  }
-
-  @Override
-  protected String failure() {
-    return "Error listing keys";
+    super(RequestScope.NAMESPACE, "Error listing keys");
   }
 
   @Override
@@ -52,12 +47,8 @@ public final class KvLs extends ClientCommand {
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String prefix = KeyArgument.of(arguments);
     Request request = client.get("/v1/kv/" + PercentEncoding.key(prefix)).param("keys", "");
-    if (depth.isSet()) {
-      request.param("depth", depth.text());
-    }
-    if (passing.isOn()) {
-      request.param("passing", "");
-    }
+    request.paramIf(depth.isSet(), "depth", depth.text());
+    request.paramIf(passing.isOn(), "passing", "");
     try (Response response = KvPair.orExplained(request.send()).downloaded()) {
       Iterator<Object> names = KvPair.elements(response);
       if (format.printed(names, terminal)) {

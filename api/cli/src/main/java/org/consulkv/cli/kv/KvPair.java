@@ -75,9 +75,7 @@ record KvPair(
 
   /// Accepts the statuses 200 and 404. The error for any other includes the agent's explanation.
   static Response orExplained(Response response) {
-    if (response.status() != OK && response.status() != NOT_FOUND) {
-      throw response.unexpected();
-    }
+    response.expect(OK, NOT_FOUND);
     if (response.status() == NOT_FOUND) {
       response.close();
     }

@@ -12,7 +12,7 @@ import org.consulkv.cli.command.Terminal;
 /// `consul kv purge`.
 public final class KvPurge extends ClientCommand {
   public KvPurge() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed purging");
   }
 
   @Override
@@ -28,11 +28,6 @@ public final class KvPurge extends ClientCommand {
         truncated.
         """,
         "consul kv purge secrets/password");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed purging";
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class KvPut extends ClientCommand {
   private final BindingFlags binding = new BindingFlags(flags);
 
   public KvPut() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed writing data");
   }
 
   @Override
@@ -72,11 +72,6 @@ public final class KvPut extends ClientCommand {
         "consul kv put -ttl=30s workers/a idle",
         "consul kv put -http=http://{value}/ready -probe-from=servers backends/a 10.0.0.5:8080",
         "consul kv put -cas -modify-index=42 app/settings @settings.json");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed writing data";
   }
 
   @Override
@@ -107,9 +102,7 @@ public final class KvPut extends ClientCommand {
       return terminal.fail("Error! Missing -session (required with -acquire and -release)");
     }
     Request request = binding.addTo(KvWrite.put(client, key, value, keyFlags.number()));
-    if (ttl.isSet()) {
-      request.param("ttl", ttl.text());
-    }
+    request.paramIf(ttl.isSet(), "ttl", ttl.text());
     int status = send(request, key, terminal);
     if (status == ExitCode.OK) {
       binding.advise(value, terminal);

@@ -16,7 +16,7 @@ public final class KvRenew extends ClientCommand {
   private final Flag ttl = flags.string("ttl", "DURATION", "Replaces the key's TTL");
 
   public KvRenew() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed renewing");
   }
 
   @Override
@@ -33,17 +33,10 @@ public final class KvRenew extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error! Failed renewing";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, false);
     Request request = client.put("/v1/kv-renew/" + PercentEncoding.key(key));
-    if (ttl.isSet()) {
-      request.param("ttl", ttl.text());
-    }
+    request.paramIf(ttl.isSet(), "ttl", ttl.text());
     if (!KvWrite.send(request)) {
       return terminal.fail("Error! Did not renew " + key + ": it does not exist or has no TTL");
     }

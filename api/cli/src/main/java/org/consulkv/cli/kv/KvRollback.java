@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.client.Client;
-import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.command.ClientCommand;
@@ -32,7 +31,7 @@ public final class KvRollback extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public KvRollback() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed rolling back");
   }
 
   @Override
@@ -60,11 +59,6 @@ public final class KvRollback extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error! Failed rolling back";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String key = KeyArgument.required(arguments, recurse.isOn());
     if (!at.isSet() && index.isSet()) {
@@ -78,15 +72,9 @@ public final class KvRollback extends ClientCommand {
     String point =
         at.isSet() ? at.text() : Long.toString(LastChange.index(client, key, recurse.isOn()) - 1);
     Request request = (planOnly ? client.get(path) : client.put(path)).param("at", point);
-    if (index.isSet()) {
-      request.param("cas", index.text());
-    }
-    if (recurse.isOn()) {
-      request.param("recurse", "");
-    }
-    if (!(request.sendOk().json() instanceof JsonObject result)) {
-      throw new ClientError("the response is not a JSON object");
-    }
+    request.paramIf(index.isSet(), "cas", index.text());
+    request.paramIf(recurse.isOn(), "recurse", "");
+    JsonObject result = request.sendOk().requiredObject();
     if (format.printed(result, terminal)) {
       return planOnly && !result.objects("Changes").isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
     }

@@ -48,7 +48,7 @@ public final class KvSync extends ClientCommand {
           "index", "INDEX", "Writes only if no key has changed since this index of -dry-run");
 
   public KvSync() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed syncing");
   }
 
   @Override
@@ -68,11 +68,6 @@ public final class KvSync extends ClientCommand {
         "consul kv sync -prune -expand -message=\"$COMMIT\" config app/",
         "consul kv sync -prune -dry-run -diff config app/",
         "consul kv sync -to-files backup app/");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed syncing";
   }
 
   @Override

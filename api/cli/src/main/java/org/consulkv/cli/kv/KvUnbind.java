@@ -12,7 +12,7 @@ import org.consulkv.cli.command.Terminal;
 /// `consul kv unbind`.
 public final class KvUnbind extends ClientCommand {
   public KvUnbind() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error! Failed unbinding");
   }
 
   @Override
@@ -25,11 +25,6 @@ public final class KvUnbind extends ClientCommand {
         refers to keep running.
         """,
         "consul kv unbind backends/a");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error! Failed unbinding";
   }
 
   @Override

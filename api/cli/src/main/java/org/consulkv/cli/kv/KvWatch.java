@@ -53,13 +53,8 @@ public final class KvWatch extends ClientCommand {
   }
 
   KvWatch(RetryDelay delay) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error watching keys");
     this.delay = delay;
-  }
-
-  @Override
-  protected String failure() {
-    return "Error watching keys";
   }
 
   @Override

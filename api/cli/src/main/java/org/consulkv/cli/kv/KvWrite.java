@@ -1,6 +1,5 @@
 package org.consulkv.cli.kv;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.consulkv.cli.client.Client;
@@ -8,7 +7,6 @@ import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// Requests that write keys.
 final class KvWrite {
@@ -52,8 +50,7 @@ final class KvWrite {
   }
 
   static Request transaction(Client client, List<JsonObject> operations) {
-    String body = JsonWriter.compact(operations);
-    return client.put("/v1/txn").body(body.getBytes(StandardCharsets.UTF_8));
+    return client.put("/v1/txn").jsonBody(operations);
   }
 
   /// Sends a request to `/v1/kv`, which the agent answers with `true` or `false`.

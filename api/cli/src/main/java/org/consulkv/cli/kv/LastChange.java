@@ -15,9 +15,7 @@ final class LastChange {
   /// Returns the index of the last change of a key, or of any key with the prefix.
   static long index(Client client, String key, boolean recurse) {
     Request request = client.get("/v1/kv-history/" + PercentEncoding.key(key)).param("limit", "1");
-    if (recurse) {
-      request.param("recurse", "");
-    }
+    request.paramIf(recurse, "recurse", "");
     try (Response response = KvPair.orExplained(request.send())) {
       // A version without a time is older than the history.
       if (response.status() != KvPair.NOT_FOUND

@@ -75,9 +75,7 @@ record SyncedPrefix(
   long apply(Client client, SyncPlan plan, String expectedIndex, String message) {
     Request request =
         client.put("/v1/kv-sync/" + PercentEncoding.key(prefix)).param("cas", expectedIndex);
-    if (!message.isEmpty()) {
-      request.param("message", message);
-    }
+    request.paramIfGiven("message", message);
     try (Response response = withBody(request, plan).send()) {
       if (response.status() == CONFLICT) {
         throw new CommandError(
@@ -90,12 +88,8 @@ record SyncedPrefix(
       if (response.status() == TOO_LARGE) {
         throw new ClientError(response.unexpected().text() + largestValue(plan));
       }
-      if (response.status() != 200) {
-        throw response.unexpected();
-      }
-      if (!(response.json() instanceof JsonObject result)) {
-        throw new ClientError("the response is not a JSON object");
-      }
+      response.expect(200);
+      JsonObject result = response.requiredObject();
       return result.number("Index");
     }
   }

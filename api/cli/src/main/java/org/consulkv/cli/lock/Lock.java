@@ -43,7 +43,7 @@ public final class Lock extends ClientCommand {
   private final Flag verbose = flags.toggle("verbose", "Reports each step on standard output");
 
   public Lock() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Lock failed");
   }
 
   @Override
@@ -72,11 +72,6 @@ public final class Lock extends ClientCommand {
         """,
         "consul lock -timeout=1m -child-exit-code locks/backup ./backup.sh",
         "consul lock -n=3 locks/workers ./worker.sh");
-  }
-
-  @Override
-  protected String failure() {
-    return "Lock failed";
   }
 
   @Override

@@ -11,7 +11,6 @@ import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// The requests that locks consist of. Reads are consistent, so that the answer of a former leader
 /// is never used.
@@ -84,13 +83,11 @@ final class LockRequests {
       request.param("wait", Math.max(1, wait.toMillis()) + "ms");
     }
     Response response = send(request);
-    if (response.status() != 200 && response.status() != 404) {
-      throw response.unexpected();
-    }
+    response.expect(200, 404);
     long answered = Response.parseIndex(response.header("X-Consul-Index"));
     List<Pair> pairs = new ArrayList<>();
     if (response.status() == 200) {
-      for (JsonObject entry : JsonObject.objectsOf(response.json())) {
+      for (JsonObject entry : response.objects()) {
         pairs.add(pair(entry));
       }
     } else {
@@ -111,15 +108,10 @@ final class LockRequests {
       parts.add(new JsonObject().put("Verb", "get").put("Key", other));
     }
     parts.replaceAll(part -> new JsonObject().put("KV", part));
-    byte[] body = JsonWriter.compact(parts).getBytes(StandardCharsets.UTF_8);
-    Response response = send(client.put("/v1/txn").param("consistent", "").body(body));
-    if (response.status() != 200 && response.status() != 409) {
-      throw response.unexpected();
-    }
+    Response response = send(client.put("/v1/txn").param("consistent", "").jsonBody(parts));
+    response.expect(200, 409);
     List<Pair> pairs = new ArrayList<>();
-    if (response.json() instanceof JsonObject outcome) {
-      JsonObject.objectsOf(outcome.list("Results")).forEach(it -> pairs.add(pair(it.object("KV"))));
-    }
+    response.object().objects("Results").forEach(it -> pairs.add(pair(it.object("KV"))));
     return new ReadResult(pairs, 0);
   }
 
@@ -177,9 +169,7 @@ final class LockRequests {
             .put("TTL", ttl.toSeconds() + "s")
             .put("LockDelay", lockDelay.toSeconds() + "s")
             .put("Behavior", behavior);
-    String body = JsonWriter.compact(session);
-    Response response =
-        sendOk(client.put("/v1/session/create").body(body.getBytes(StandardCharsets.UTF_8)));
+    Response response = sendOk(client.put("/v1/session/create").jsonBody(session));
     if (response.json() instanceof JsonObject created && !created.text("ID").isEmpty()) {
       return created.text("ID");
     }
@@ -190,9 +180,7 @@ final class LockRequests {
   boolean renewSession(String session) {
     Response response =
         client.put("/v1/session/renew/" + session).waitingAtMost(Duration.ZERO).send();
-    if (response.status() != 200 && response.status() != 404) {
-      throw response.unexpected();
-    }
+    response.expect(200, 404);
     response.close();
     return response.status() == 200;
   }

@@ -23,7 +23,7 @@ public final class AutopilotGetConfig extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public AutopilotGetConfig() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error querying Autopilot configuration");
   }
 
   @Override
@@ -36,14 +36,8 @@ public final class AutopilotGetConfig extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error querying Autopilot configuration";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    Object answer = client.get("/v1/operator/autopilot/configuration").sendOk().json();
-    JsonObject config = answer instanceof JsonObject object ? object : new JsonObject();
+    JsonObject config = client.get("/v1/operator/autopilot/configuration").sendOk().object();
     if (format.printed(config, terminal)) {
       return ExitCode.OK;
     }

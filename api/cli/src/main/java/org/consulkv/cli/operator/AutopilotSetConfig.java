@@ -1,6 +1,5 @@
 package org.consulkv.cli.operator;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.command.ClientCommand;
@@ -12,7 +11,6 @@ import org.consulkv.cli.flag.Flag;
 import org.consulkv.cli.flag.FlagError;
 import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// `consul operator autopilot set-config`. Changes only the given settings, and fails if another
 /// client changes the configuration at the same time.
@@ -59,7 +57,7 @@ public final class AutopilotSetConfig extends ClientCommand {
       flags.string("upgrade-version-tag", "KEY", "No effect: the value is only stored");
 
   public AutopilotSetConfig() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error setting Autopilot configuration");
   }
 
   @Override
@@ -75,19 +73,13 @@ public final class AutopilotSetConfig extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error setting Autopilot configuration";
-  }
-
-  @Override
   protected int onInvalidFlags(FlagError error, Terminal terminal) {
     return terminal.fail("Failed to parse args: " + error.text());
   }
 
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    Object answer = client.get("/v1/operator/autopilot/configuration").sendOk().json();
-    JsonObject config = answer instanceof JsonObject object ? object : new JsonObject();
+    JsonObject config = client.get("/v1/operator/autopilot/configuration").sendOk().object();
     if (cleanupDeadServers.isSet()) {
       config.put("CleanupDeadServers", cleanupDeadServers.isOn());
     }
@@ -96,15 +88,15 @@ public final class AutopilotSetConfig extends ClientCommand {
     }
     number(config, "MaxTrailingLogs", maxTrailingLogs);
     number(config, "MinQuorum", minQuorum);
-    text(config, "LastContactThreshold", lastContactThreshold);
-    text(config, "ServerStabilizationTime", serverStabilizationTime);
-    text(config, "RedundancyZoneTag", redundancyZoneTag);
-    text(config, "UpgradeVersionTag", upgradeVersionTag);
+    lastContactThreshold.copyTo(config, "LastContactThreshold");
+    serverStabilizationTime.copyTo(config, "ServerStabilizationTime");
+    redundancyZoneTag.copyTo(config, "RedundancyZoneTag");
+    upgradeVersionTag.copyTo(config, "UpgradeVersionTag");
     String result =
         client
             .put("/v1/operator/autopilot/configuration")
             .param("cas", config.text("ModifyIndex"))
-            .body(JsonWriter.compact(config).getBytes(StandardCharsets.UTF_8))
+            .jsonBody(config)
             .sendOk()
             .text();
     if (!result.contains("true")) {
@@ -117,12 +109,6 @@ public final class AutopilotSetConfig extends ClientCommand {
   private static void number(JsonObject config, String name, Flag flag) {
     if (flag.isSet()) {
       config.put(name, flag.number());
-    }
-  }
-
-  private static void text(JsonObject config, String name, Flag flag) {
-    if (flag.isSet()) {
-      config.put(name, flag.text());
     }
   }
 }

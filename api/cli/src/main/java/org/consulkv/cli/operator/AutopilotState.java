@@ -17,7 +17,7 @@ public final class AutopilotState extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public AutopilotState() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error querying Autopilot state");
   }
 
   @Override
@@ -33,11 +33,6 @@ public final class AutopilotState extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error querying Autopilot state";
-  }
-
-  @Override
   protected boolean hasRecordedFormatError() {
     return true;
   }
@@ -45,8 +40,7 @@ public final class AutopilotState extends ClientCommand {
   @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     boolean json = format.isJson();
-    Object answer = client.get("/v1/operator/autopilot/state").sendOk().json();
-    JsonObject state = answer instanceof JsonObject object ? object : new JsonObject();
+    JsonObject state = client.get("/v1/operator/autopilot/state").sendOk().object();
     terminal.print(json ? JsonWriter.indented(state, "    ") : pretty(state));
     return ExitCode.OK;
   }

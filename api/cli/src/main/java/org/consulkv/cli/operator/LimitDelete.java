@@ -11,7 +11,7 @@ import org.consulkv.cli.command.Terminal;
 /// `consul operator limit delete`.
 public final class LimitDelete extends ClientCommand {
   public LimitDelete() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error deleting the limit");
   }
 
   @Override
@@ -24,11 +24,6 @@ public final class LimitDelete extends ClientCommand {
         limit. You need operator:write.
         """,
         "consul operator limit delete 6a1253d2-1785-24fd-91c2-f8e78c745511");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error deleting the limit";
   }
 
   @Override

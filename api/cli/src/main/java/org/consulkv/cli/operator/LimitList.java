@@ -16,7 +16,7 @@ public final class LimitList extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public LimitList() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error listing the limits");
   }
 
   @Override
@@ -32,14 +32,8 @@ public final class LimitList extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error listing the limits";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    List<JsonObject> limits =
-        JsonObject.objectsOf(client.get("/v1/operator/token-limits").sendOk().json());
+    List<JsonObject> limits = client.get("/v1/operator/token-limits").sendOk().objects();
     Columns table = new Columns().row("AccessorID", "Rate", "Description");
     limits.forEach(it ->
         table.row(

@@ -23,7 +23,7 @@ public final class LimitSet extends ClientCommand {
           "Allows this many requests per second on each server; required");
 
   public LimitSet() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error setting the limit");
   }
 
   @Override
@@ -39,11 +39,6 @@ public final class LimitSet extends ClientCommand {
         You need operator:write.
         """,
         "consul operator limit set -rate=50 6a1253d2-1785-24fd-91c2-f8e78c745511");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error setting the limit";
   }
 
   @Override
@@ -67,9 +62,7 @@ public final class LimitSet extends ClientCommand {
     if (arguments.isEmpty()) {
       throw new CommandError("Must specify the accessor ID of a token");
     }
-    if (arguments.size() > 1) {
-      throw new CommandError("Too many arguments (expected 1, got " + arguments.size() + ")");
-    }
+    refuseSecondArgument(arguments);
     return "/v1/operator/token-limit/" + arguments.getFirst();
   }
 }

@@ -28,7 +28,7 @@ public final class RaftListPeers extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public RaftListPeers() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error getting peers");
   }
 
   @Override
@@ -41,11 +41,6 @@ public final class RaftListPeers extends ClientCommand {
         If there is no leader, add -stale. Only a leader knows the indexes of -detailed.
         """,
         "consul operator raft list-peers -stale");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error getting peers";
   }
 
   @Override
@@ -143,9 +138,7 @@ public final class RaftListPeers extends ClientCommand {
   /// Autopilot's report of each server by its ID. The status is 429 while one is unhealthy.
   private static Map<String, JsonObject> health(Client client) {
     Response response = client.get("/v1/operator/autopilot/health").send();
-    if (response.status() != 200 && response.status() != 429) {
-      throw response.unexpected();
-    }
+    response.expect(200, 429);
     Map<String, JsonObject> servers = new HashMap<>();
     if (response.json() instanceof JsonObject report) {
       report.objects("Servers").forEach(server -> servers.put(server.text("ID"), server));

@@ -17,7 +17,7 @@ public final class RaftRemovePeer extends ClientCommand {
   private final Flag id = flags.string("id", "ID", "Selects the server by its node ID");
 
   public RaftRemovePeer() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error removing peer");
   }
 
   @Override
@@ -31,11 +31,6 @@ public final class RaftRemovePeer extends ClientCommand {
         still lists, use "consul force-leave".
         """,
         "consul operator raft remove-peer -address=10.0.0.3:8300");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error removing peer";
   }
 
   @Override

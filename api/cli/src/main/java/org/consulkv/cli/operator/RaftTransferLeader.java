@@ -15,7 +15,7 @@ public final class RaftTransferLeader extends ClientCommand {
       flags.string("id", "ID", "Node ID of the new leader; if omitted, the leader selects a voter");
 
   public RaftTransferLeader() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error transferring leadership");
   }
 
   @Override
@@ -31,16 +31,9 @@ public final class RaftTransferLeader extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error transferring leadership";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     var request = client.post("/v1/operator/raft/transfer-leader");
-    if (!id.text().isEmpty()) {
-      request = request.param("id", id.text());
-    }
+    request.paramIfGiven("id", id.text());
     request.sendOk().close();
     terminal.print("Success");
     return ExitCode.OK;

@@ -31,7 +31,7 @@ public final class Top extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public Top() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error reading the load");
   }
 
   @Override
@@ -53,11 +53,6 @@ public final class Top extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error reading the load";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.size() > 1) {
       return terminal.fail("Too many arguments (expected at most 1, got " + arguments.size() + ")");
@@ -71,7 +66,7 @@ public final class Top extends ClientCommand {
     var result = new JsonObject();
     int exitCode = ExitCode.OK;
     if (arguments.isEmpty()) {
-      JsonObject load = read(client.get("/v1/operator/top/callers"));
+      JsonObject load = client.get("/v1/operator/top/callers").sendOk().object();
       List<JsonObject> callers =
           load.objects("Callers").stream()
               .sorted(Comparator.<JsonObject>comparingDouble(it -> value(it, measure)).reversed())
@@ -85,16 +80,12 @@ public final class Top extends ClientCommand {
       }
     }
     String prefix = arguments.isEmpty() ? "" : arguments.getFirst().replaceFirst("^/", "");
-    JsonObject data =
-        read(client.get("/v1/operator/top/prefixes").param("prefix", prefix).param("stale", ""));
+    Request prefixes = client.get("/v1/operator/top/prefixes").param("prefix", prefix);
+    JsonObject data = prefixes.param("stale", "").sendOk().object();
     data.put("Prefixes", data.objects("Prefixes").stream().limit(most).toList());
     format.print(result.put("Data", data), prefixTable(data, terminal), terminal);
     noteHiddenResults(client, terminal);
     return exitCode;
-  }
-
-  private static JsonObject read(Request request) {
-    return request.sendOk().json() instanceof JsonObject body ? body : new JsonObject();
   }
 
   /// Names the servers that are missing from the sums, and fails if that is all of them.

@@ -28,7 +28,7 @@ public final class UsageInstances extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public UsageInstances() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error fetching usage information");
   }
 
   @Override
@@ -41,11 +41,6 @@ public final class UsageInstances extends ClientCommand {
         servers. With ACLs, you need the permission operator:read.
         """,
         "consul operator usage instances -all-datacenters");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error fetching usage information";
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.consulkv.cli.snapshot;
 
 import java.io.File;
 import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -51,11 +52,11 @@ public final class SnapshotInspect extends Command {
         new SnapshotContents(kvDetails.isOn(), (int) kvDepth.number(), kvFilter.text());
     JsonObject meta;
     try (Progress progress = terminal.progress();
-        FileInputStream in = open(file)) {
+        FileInputStream in = new FileInputStream(file)) {
       InputStream archive = progress.reading("Reading", in, new File(file).length());
       meta = SnapshotFile.read(archive, state -> reader.read(state, contents));
-    } catch (OpenFailed e) {
-      return terminal.fail("Error opening snapshot file: " + e.getMessage());
+    } catch (FileNotFoundException e) {
+      return terminal.fail("Error opening snapshot file: " + InputFiles.openError(file, e));
     } catch (IOException e) {
       return terminal.fail("Error reading snapshot: " + e.getMessage());
     }
@@ -65,21 +66,5 @@ public final class SnapshotInspect extends Command {
       InspectText.printPretty(meta, contents, terminal);
     }
     return ExitCode.OK;
-  }
-
-  private static FileInputStream open(String file) throws OpenFailed {
-    try {
-      return new FileInputStream(file);
-    } catch (IOException e) {
-      throw new OpenFailed(InputFiles.openError(file, e));
-    }
-  }
-
-  private static final class OpenFailed extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    OpenFailed(String message) {
-      super(message);
-    }
   }
 }

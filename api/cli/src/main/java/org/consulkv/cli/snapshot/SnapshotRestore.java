@@ -27,7 +27,7 @@ public final class SnapshotRestore extends ClientCommand {
       flags.toggle("force", "Imports a Consul snapshot even if that could widen access");
 
   public SnapshotRestore(StateReader reader) {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error restoring snapshot");
     this.reader = reader;
   }
 
@@ -48,11 +48,6 @@ public final class SnapshotRestore extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error restoring snapshot";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     String file = fileArgument(arguments);
     try (Progress progress = terminal.progress();
@@ -66,9 +61,7 @@ public final class SnapshotRestore extends ClientCommand {
         return ExitCode.OK;
       }
       Request request = client.put("/v1/snapshot");
-      if (force.isOn()) {
-        request = request.param("force", "true");
-      }
+      request.paramIf(force.isOn(), "force", "true");
       long bytes = data.size();
       Supplier<InputStream> upload =
           () -> {

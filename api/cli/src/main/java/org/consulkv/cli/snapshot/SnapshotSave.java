@@ -42,7 +42,7 @@ public final class SnapshotSave extends ClientCommand {
           .byDefault("native");
 
   public SnapshotSave() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error saving snapshot");
   }
 
   @Override
@@ -57,11 +57,6 @@ public final class SnapshotSave extends ClientCommand {
         """,
         "consul snapshot save backup.snap",
         "consul snapshot save -format=consul for-consul.snap");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error saving snapshot";
   }
 
   @Override
@@ -113,10 +108,7 @@ public final class SnapshotSave extends ClientCommand {
       throw new CommandError(
           "Invalid -append-filename: expected version, dc, node or status, separated by commas");
     }
-    JsonObject self =
-        client.get("/v1/agent/self").sendOk().json() instanceof JsonObject it
-            ? it
-            : new JsonObject();
+    JsonObject self = client.get("/v1/agent/self").sendOk().object();
     var suffix = new StringBuilder();
     for (String fact : facts) {
       if (wanted.contains(fact)) {

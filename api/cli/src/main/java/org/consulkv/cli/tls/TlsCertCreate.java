@@ -69,10 +69,7 @@ public final class TlsCertCreate extends Command {
 
   @Override
   protected int run(List<String> arguments, Terminal terminal) {
-    if (!server.isOn() && !client.isOn() && !cli.isOn()) {
-      return terminal.fail("Please provide either -server, -client, or -cli");
-    }
-    if ((server.isOn() ? 1 : 0) + (client.isOn() ? 1 : 0) + (cli.isOn() ? 1 : 0) > 1) {
+    if ((server.isOn() ? 1 : 0) + (client.isOn() ? 1 : 0) + (cli.isOn() ? 1 : 0) != 1) {
       return terminal.fail("Please provide either -server, -client, or -cli");
     }
     if (node.isSet() && !server.isOn()) {

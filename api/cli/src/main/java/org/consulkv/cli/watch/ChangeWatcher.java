@@ -97,9 +97,7 @@ public final class ChangeWatcher {
   }
 
   private static void requireStream(Response response) {
-    if (response.status() != 200 && response.status() != 404) {
-      throw response.unexpected();
-    }
+    response.expect(200, 404);
     if (!response.header("Content-Type").equals(NDJSON)) {
       throw new CommandError("The agent does not support streams, which a watch of changes needs");
     }

@@ -54,7 +54,7 @@ public final class Watch extends ClientCommand {
       flags.string("type", "TYPE", "Kind of data, from the list above; required");
 
   public Watch() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error querying Consul agent");
     acceptJsonFormat();
   }
 
@@ -95,11 +95,6 @@ public final class Watch extends ClientCommand {
         "consul watch -type=keyprefix -prefix=app/ -changes",
         "consul watch -type=service -service=web -passing -changes",
         "consul watch -type=keyprefix -prefix=backends/ -passing ./reload-proxy.sh");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error querying Consul agent";
   }
 
   @Override

@@ -88,9 +88,7 @@ public final class WatchQuery {
     if (!cursor.isEmpty()) {
       request.param(byHash() ? "hash" : "index", cursor);
     }
-    if (spec.type().equals("keyprefix")) {
-      request.param("recurse", "");
-    }
+    request.paramIf(spec.type().equals("keyprefix"), "recurse", "");
     if (spec.type().equals("event") && !spec.name().isEmpty()) {
       request.param("name", spec.name());
     }

@@ -42,24 +42,15 @@ import org.consulkv.telemetry.metrics.PrometheusProcess;
 /// The endpoints of `/v1/agent` that concern the agent itself: `self`, `members`, `metrics`,
 /// `host`, `version`, `ready`, `reload`, `leave` and `token`; and the members for the web
 /// interface.
-public final class AgentRoutes {
+///
+/// @param mayBlock runs blocking work
+public record AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final ResultFilter<List<Member>> READABLE = AgentPermissions.byNode(Member::name);
 
   private static final Selectors<Member> MEMBER = Selectors.of(AgentJson.MEMBER);
   private static final Selectors<Member> SUMMARY = Selectors.of(AgentJson.MEMBER_SUMMARY);
-
-  private final Agent agent;
-  private final LocalFilters filters;
-  private final Executor mayBlock;
-
-  /// @param mayBlock runs blocking work
-  public AgentRoutes(Agent agent, LocalFilters filters, Executor mayBlock) {
-    this.agent = agent;
-    this.filters = filters;
-    this.mayBlock = mayBlock;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -13,15 +13,9 @@ import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 
 /// Membership of the gossip pools: `/v1/agent/join` and `/v1/agent/force-leave`.
-public final class MembershipRoutes {
-  private final Agent agent;
-  private final Executor mayBlock;
-
-  /// @param mayBlock runs blocking work
-  public MembershipRoutes(Agent agent, Executor mayBlock) {
-    this.agent = agent;
-    this.mayBlock = mayBlock;
-  }
+///
+/// @param mayBlock runs blocking work
+public record MembershipRoutes(Agent agent, Executor mayBlock) {
 
   public void addTo(Routes routes) {
     routes

@@ -12,12 +12,7 @@ import org.consulkv.telemetry.metrics.Metrics;
 import org.consulkv.telemetry.metrics.MetricsHistory;
 
 /// `GET /v1/agent/metrics/history`: selected metrics of the last hour. Consul has no such endpoint.
-public final class MetricsHistoryRoute {
-  private final Metrics metrics;
-
-  public MetricsHistoryRoute(Metrics metrics) {
-    this.metrics = metrics;
-  }
+public record MetricsHistoryRoute(Metrics metrics) {
 
   public void addTo(Routes routes) {
     routes

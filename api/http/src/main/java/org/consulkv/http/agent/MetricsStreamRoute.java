@@ -13,12 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `GET /v1/agent/metrics/stream`: sends the metrics of each interval as one line of JSON,
 /// beginning with the current one.
-public final class MetricsStreamRoute {
-  private final Metrics metrics;
-
-  public MetricsStreamRoute(Metrics metrics) {
-    this.metrics = metrics;
-  }
+public record MetricsStreamRoute(Metrics metrics) {
 
   public void addTo(Routes routes) {
     routes

@@ -12,12 +12,7 @@ import org.consulkv.http.schema.Parameter;
 import org.consulkv.telemetry.log.LogStream;
 
 /// `/v1/agent/monitor`: streams the agent's log until the client disconnects.
-public final class MonitorRoute {
-  private final LogStream logs;
-
-  public MonitorRoute(LogStream logs) {
-    this.logs = logs;
-  }
+public record MonitorRoute(LogStream logs) {
 
   public void addTo(Routes routes) {
     routes

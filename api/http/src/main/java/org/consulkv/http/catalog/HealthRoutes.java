@@ -39,7 +39,10 @@ import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.catalog.Check;
 
 /// The reads of `/v1/health`.
-public final class HealthRoutes {
+///
+/// @param streaming whether to return the headers of Consul's streaming backend where Consul uses
+///   it
+public record HealthRoutes(ReadHandler reading, boolean streaming) {
   private static final Parameter[] CHECK_OPTIONS = {
     Parameter.NEAR, Parameter.NODE_META, Parameter.FILTER, Parameter.DETAILS_HEALTH
   };
@@ -88,17 +91,6 @@ public final class HealthRoutes {
           out.write(INVALID_PASSING.getBytes(UTF_8));
         }
       };
-
-  private final ReadHandler reading;
-
-  private final boolean streaming;
-
-  /// @param streaming whether to return the headers of Consul's streaming backend where Consul uses
-  ///   it
-  public HealthRoutes(ReadHandler reading, boolean streaming) {
-    this.reading = reading;
-    this.streaming = streaming;
-  }
 
   private static void removalBrake(ApiRequest request) {
     request.run(

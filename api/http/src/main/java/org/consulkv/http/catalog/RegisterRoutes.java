@@ -18,12 +18,7 @@ import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.catalog.CatalogCommand;
 
 /// The writes of `/v1/catalog`.
-public final class RegisterRoutes {
-  private final String datacenter;
-
-  public RegisterRoutes(String datacenter) {
-    this.datacenter = datacenter;
-  }
+public record RegisterRoutes(String datacenter) {
 
   public void addTo(Routes routes) {
     routes

@@ -26,7 +26,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.text.GoNumberParser;
 
 /// `/v1/event`.
-public final class EventRoutes {
+public record EventRoutes(ReadHandler reading, UserEvents events) {
   public static final JsonMapping<UserEvent> EVENT =
       JsonMapping.of(UserEvent.class)
           .field("ID", TEXT.from(UUID::toString))
@@ -40,14 +40,6 @@ public final class EventRoutes {
 
   private static final ResultFilter<List<UserEvent>> READABLE =
       ResultFilter.byName(Resource.EVENT, UserEvent::name);
-
-  private final ReadHandler reading;
-  private final UserEvents events;
-
-  public EventRoutes(ReadHandler reading, UserEvents events) {
-    this.reading = reading;
-    this.events = events;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -18,7 +18,7 @@ import org.consulkv.server.format.json.JsonMapping;
 import org.consulkv.server.format.text.GoNumberParser;
 
 /// The gossip encryption keys: `/v1/operator/keyring`.
-public final class KeyringRoutes {
+public record KeyringRoutes(KeyringOperations keyrings) {
 
   private static final Guard READ = Guard.of("keyring:read", _ -> KeyringAction.LIST.permission());
   private static final Guard WRITE = Guard.of("keyring:write", _ -> KeyringAction.USE.permission());
@@ -28,12 +28,6 @@ public final class KeyringRoutes {
 
   public static final JsonMapping<GossipKey> KEY =
       JsonMapping.of(GossipKey.class).field("Key").accepts("Token");
-
-  private final KeyringOperations keyrings;
-
-  public KeyringRoutes(KeyringOperations keyrings) {
-    this.keyrings = keyrings;
-  }
 
   public void addTo(Routes routes) {
     routes

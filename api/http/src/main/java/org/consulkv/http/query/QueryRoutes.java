@@ -42,7 +42,7 @@ import org.consulkv.telemetry.metrics.SampleMetric;
 import org.jspecify.annotations.Nullable;
 
 /// `/v1/query`: prepared queries.
-public final class QueryRoutes {
+public record QueryRoutes(ReadHandler reading) {
   private static final String NOT_FOUND = "Query not found";
 
   /// The memory of an instance in a result, without its rows.
@@ -85,12 +85,6 @@ public final class QueryRoutes {
 
   public static final JsonMapping<Explanation> EXPLANATION =
       JsonMapping.of(Explanation.class).field("Query", QueryJson.QUERY).include("options", META);
-
-  private final ReadHandler reading;
-
-  public QueryRoutes(ReadHandler reading) {
-    this.reading = reading;
-  }
 
   public void addTo(Routes routes) {
     Route.Trait[] traits = {Route.Trait.ERRORS_CARRY_META, Route.Trait.REPORTS_CONSISTENCY};

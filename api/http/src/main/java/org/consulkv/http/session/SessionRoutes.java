@@ -15,15 +15,9 @@ import org.consulkv.state.session.Session;
 import org.consulkv.telemetry.metrics.SampleMetric;
 
 /// `/v1/session`.
-public final class SessionRoutes {
+public record SessionRoutes(ReadHandler reading) {
   private static final ResponseFormat<List<Session>> LIST =
       ResponseFormat.json(SessionJson.SESSION.list()::write);
-
-  private final ReadHandler reading;
-
-  public SessionRoutes(ReadHandler reading) {
-    this.reading = reading;
-  }
 
   public void addTo(Routes routes) {
     List.of(

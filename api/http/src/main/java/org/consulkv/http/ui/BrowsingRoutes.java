@@ -33,7 +33,7 @@ import org.consulkv.state.kv.Key;
 
 /// The endpoints with which the built-in web interface browses the catalog and the keys, and
 /// explains ACL rules. Consul does not have them.
-public final class BrowsingRoutes {
+public record BrowsingRoutes(ReadHandler reading) {
   private static final ResponseFormat<HealthSummary> HEALTH = new Compact<>(HealthSummary.JSON);
   private static final ResponseFormat<TroubledChecks> CHECKS = new Compact<>(TroubledChecks.JSON);
   private static final ResponseFormat<KeyHealthSummary.Page> KEY_HEALTH =
@@ -63,12 +63,6 @@ public final class BrowsingRoutes {
     public void write(T value, boolean pretty, OutputStream out) throws IOException {
       Json.write(out, false, json -> type.write(json, value));
     }
-  }
-
-  private final ReadHandler reading;
-
-  public BrowsingRoutes(ReadHandler reading) {
-    this.reading = reading;
   }
 
   public void addTo(Routes routes) {

@@ -22,7 +22,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.server.format.filter.Filter;
 
 /// The endpoints of `/v1/internal/ui` that Consul has. [BrowsingRoutes] has the others.
-public final class UiRoutes {
+public record UiRoutes(ReadHandler reading, String datacenter) {
   private static final ResponseFormat<List<NodeSummary>> NODES =
       ResponseFormat.list(NodeSummary.JSON::write);
   private static final ResponseFormat<List<NodeSummary>> NODE =
@@ -31,14 +31,6 @@ public final class UiRoutes {
       ResponseFormat.list(ServiceSummary.JSON::write);
   private static final ResponseFormat<StatusCounts> COUNTS =
       ResponseFormat.json(StatusCounts.JSON::write);
-
-  private final ReadHandler reading;
-  private final String datacenter;
-
-  public UiRoutes(ReadHandler reading, String datacenter) {
-    this.reading = reading;
-    this.datacenter = datacenter;
-  }
 
   public void addTo(Routes routes) {
     List.of(

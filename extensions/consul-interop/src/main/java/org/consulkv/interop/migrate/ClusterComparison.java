@@ -113,8 +113,7 @@ final class ClusterComparison {
   /// Prints the differences, and returns whether there are none.
   boolean run() {
     progress.step("Comparing");
-    for (JsonObject member :
-        JsonObject.objectsOf(target.get("/v1/agent/members").sendOk().json())) {
+    for (JsonObject member : target.get("/v1/agent/members").sendOk().objects()) {
       if (member.number("Status") == 1) {
         members.add(member.text("Name"));
       }
@@ -132,10 +131,7 @@ final class ClusterComparison {
 
   /// The names of all services except `consul`.
   static Set<String> serviceNames(Client client) {
-    Set<String> names = new TreeSet<>();
-    if (client.get("/v1/catalog/services").sendOk().json() instanceof JsonObject services) {
-      names.addAll(services.names());
-    }
+    Set<String> names = new TreeSet<>(client.get("/v1/catalog/services").sendOk().object().names());
     names.remove("consul");
     return names;
   }
@@ -196,7 +192,7 @@ final class ClusterComparison {
   private void compareKeys() {
     progress.step("Comparing", Progress.Unit.KEYS, Progress.UNKNOWN);
     Set<String> deleting =
-        JsonObject.objectsOf(source.get("/v1/session/list").sendOk().json()).stream()
+        source.get("/v1/session/list").sendOk().objects().stream()
             .filter(session -> session.text("Behavior").equals("delete"))
             .map(session -> session.text("ID"))
             .collect(Collectors.toSet());

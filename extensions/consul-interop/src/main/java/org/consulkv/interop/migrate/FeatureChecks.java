@@ -83,14 +83,11 @@ record FeatureChecks(List<OldServer> old, SwitchChecks checks, Terminal terminal
       if (response.status() == 404) {
         return;
       }
-      if (response.status() != 200) {
-        throw response.unexpected();
-      }
+      response.expect(200);
       if (response.header("X-Consul-Results-Filtered-By-ACLs").equals("true")) {
         throw new ClientError("ACLs have filtered the list");
       }
-      JsonObject.objectsOf(response.json())
-          .forEach(peering -> refuse(ConsulFeature.PEERING, peering.text("Name")));
+      response.objects().forEach(peering -> refuse(ConsulFeature.PEERING, peering.text("Name")));
     } catch (ClientError e) {
       checks.require(
           false,

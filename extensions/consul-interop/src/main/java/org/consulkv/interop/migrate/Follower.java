@@ -4,15 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.consulkv.base.text.GoDuration;
 import org.consulkv.cli.client.Client;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.FileInput;
@@ -95,9 +92,7 @@ final class Follower {
   /// Whether a cluster has keys or services.
   static boolean hasData(Client cluster) {
     try (Response keys = cluster.get("/v1/kv/").param("keys", "").param("separator", "/").send()) {
-      if (keys.status() != 200 && keys.status() != 404) {
-        throw keys.unexpected();
-      }
+      keys.expect(200, 404);
       return !JsonObject.listOf(keys.status() == 200 ? keys.json() : null).isEmpty()
           || !ClusterComparison.serviceNames(cluster).isEmpty();
     }
@@ -187,9 +182,7 @@ final class Follower {
         throw new CommandError(
             "The agent at -http-addr cannot follow: it must be an agent of consul-kv");
       }
-      if (response.status() != 200) {
-        throw response.unexpected();
-      }
+      response.expect(200);
       if (!(response.json() instanceof JsonObject report)) {
         throw new ClientError("the new cluster did not answer with a report");
       }
@@ -215,8 +208,7 @@ final class Follower {
 
   /// The upper bound of the time for which a change has been waiting to be copied.
   String lag() {
-    return GoDuration.format(
-        Duration.ofNanos(System.nanoTime() - currentAsOfNanos).truncatedTo(ChronoUnit.MILLIS));
+    return Requests.since(currentAsOfNanos);
   }
 
   /// Compares both clusters, prints the result, and returns whether they are equal.

@@ -41,7 +41,7 @@ final class MigrateFollow extends ClientCommand {
       flags.toggle("switch", "Switches at once instead of reading standard input");
 
   private MigrateFollow() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error migrating");
   }
 
   /// Returns the supertype, so that verifying the command table does not load this class.
@@ -67,11 +67,6 @@ final class MigrateFollow extends ClientCommand {
         Stop all writes to the old cluster before you switch.
         """,
         "consul migrate follow -from=http://old:8500 -http-addr=new:8500");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error migrating";
   }
 
   @Override

@@ -40,7 +40,7 @@ final class MigrateSwitch extends ClientCommand {
       flags.declare("timeout", FlagKind.DURATION, "5m", "Timeout for each request and each wait");
 
   private MigrateSwitch() {
-    super(RequestScope.AGENT);
+    super(RequestScope.AGENT, "Error switching");
   }
 
   /// Returns the supertype, so that verifying the command table does not load this class.
@@ -70,11 +70,6 @@ final class MigrateSwitch extends ClientCommand {
         """,
         "consul migrate switch -http-addr=new:8500 -from=a:8500,b:8500,c:8500 -dry-run",
         "consul migrate switch -http-addr=new:8500 -from=a:8500,b:8500,c:8500 -back");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error switching";
   }
 
   @Override

@@ -3,7 +3,6 @@ package org.consulkv.interop.migrate;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.consulkv.cli.client.Request;
 import org.consulkv.cli.client.Response;
 import org.consulkv.cli.command.CommandError;
 import org.consulkv.cli.json.JsonObject;
-import org.consulkv.cli.json.JsonWriter;
 
 /// The requests that both directions of the switch send, to either kind of server.
 ///
@@ -35,26 +33,15 @@ final class Requests {
   private Requests() {}
 
   static JsonObject object(Request request) {
-    if (request.sendOk().json() instanceof JsonObject object) {
-      return object;
-    }
-    throw new ClientError("the response is not a JSON object");
+    return request.sendOk().requiredObject();
   }
 
   static List<JsonObject> objects(Request request) {
-    return JsonObject.objectsOf(request.sendOk().json());
+    return request.sendOk().objects();
   }
 
   static List<String> texts(JsonObject object, String field) {
     return object.list(field).stream().map(JsonObject::textOf).toList();
-  }
-
-  static void send(Request request, JsonObject body) {
-    request.body(bytes(body)).sendOk().close();
-  }
-
-  private static byte[] bytes(JsonObject body) {
-    return JsonWriter.compact(body).getBytes(StandardCharsets.UTF_8);
   }
 
   /// Replaces the content of the file by a snapshot, and returns what the snapshot omits.
@@ -71,7 +58,7 @@ final class Requests {
 
   /// The gossip keys of the LAN pool, in the fields `Keys` and `PrimaryKeys`.
   static JsonObject keyring(Client server, Duration limit) {
-    return JsonObject.objectsOf(askAllMembers(() -> server.get(KEYRING), limit).json()).stream()
+    return askAllMembers(() -> server.get(KEYRING), limit).objects().stream()
         .filter(pool -> !pool.isTrue("WAN"))
         .findFirst()
         .orElseThrow(() -> new ClientError("the response has no keyring of the LAN pool"));
@@ -79,8 +66,8 @@ final class Requests {
 
   /// @param method `POST` to install the key, `PUT` to use it, `DELETE` to remove it
   static void changeKey(Client server, String method, String key, Duration limit) {
-    byte[] body = bytes(new JsonObject().put("Key", key));
-    askAllMembers(() -> server.request(method, KEYRING).body(body), limit).close();
+    JsonObject body = new JsonObject().put("Key", key);
+    askAllMembers(() -> server.request(method, KEYRING).jsonBody(body), limit).close();
   }
 
   /// Repeats an operation on the keyring while it fails with status 500, as it does if one member

@@ -86,8 +86,8 @@ record SwitchBack(NewServers ours, List<OldServer> old, Terminal terminal, Durat
     terminal.print("Switched back: pause=" + Requests.since(pausedNanos));
     ours.api().delete(NewServers.PATH).sendOk().close();
     for (JsonObject server : servers) {
-      Requests.send(
-          consul.put("/v1/catalog/deregister"), new JsonObject().put("Node", server.text("Node")));
+      JsonObject node = new JsonObject().put("Node", server.text("Node"));
+      consul.put("/v1/catalog/deregister").jsonBody(node).sendOk().close();
     }
     terminal.print("The consul-kv servers leave the pool and stop");
     terminal.print(

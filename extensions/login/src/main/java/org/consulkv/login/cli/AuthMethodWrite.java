@@ -96,28 +96,22 @@ final class AuthMethodWrite extends AclWriteCommand {
       method = new JsonObject().put("Type", method.text("Type"));
     }
     method.put("Name", name.text());
-    set(method, "Type", type);
-    set(method, "Description", description);
-    set(method, "DisplayName", displayName);
-    set(method, "MaxTokenTTL", maxTokenTtl);
-    set(method, "TokenLocality", locality);
+    type.copyTo(method, "Type");
+    description.copyTo(method, "Description");
+    displayName.copyTo(method, "DisplayName");
+    maxTokenTtl.copyTo(method, "MaxTokenTTL");
+    locality.copyTo(method, "TokenLocality");
     if (config.isSet()) {
       method.put("Config", parsed(InputFiles.dataOf(config.text(), terminal)));
     }
     JsonObject settings = method.object("Config");
-    set(settings, "Host", host);
+    host.copyTo(settings, "Host");
     if (certificate.isSet()) {
       byte[] pem = InputFiles.dataOf(certificate.text(), terminal);
       settings.put("CACert", new String(pem, StandardCharsets.UTF_8));
     }
-    set(settings, "ServiceAccountJWT", account);
+    account.copyTo(settings, "ServiceAccountJWT");
     return method.put("Config", settings);
-  }
-
-  private static void set(JsonObject object, String field, Flag flag) {
-    if (flag.isSet()) {
-      object.put(field, flag.text());
-    }
   }
 
   private static JsonObject parsed(byte[] json) {

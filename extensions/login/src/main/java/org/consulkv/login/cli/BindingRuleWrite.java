@@ -96,20 +96,14 @@ final class BindingRuleWrite extends AclWriteCommand {
     if (!rule.has("BindType")) {
       rule.put("BindType", bindType.text());
     }
-    set(rule, "Description", description);
-    set(rule, "BindType", bindType);
-    set(rule, "BindName", bindName);
-    set(rule, "Selector", selector);
+    description.copyTo(rule, "Description");
+    bindType.copyTo(rule, "BindType");
+    bindName.copyTo(rule, "BindName");
+    selector.copyTo(rule, "Selector");
     if (variables.isSet() || (rule.has("BindVars") && (bindType.isSet() || bindName.isSet()))) {
       rule.put("BindVars", GrantFlags.variables(variables, '='));
     }
     return rule;
-  }
-
-  private static void set(JsonObject rule, String field, Flag flag) {
-    if (flag.isSet()) {
-      rule.put(field, flag.text());
-    }
   }
 
   @Override

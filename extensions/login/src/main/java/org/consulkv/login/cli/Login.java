@@ -57,7 +57,7 @@ final class Login extends ClientCommand {
           flags.string("aws-session-token", "SECRET", "Session token of that access key"));
 
   Login() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error logging in");
   }
 
   @Override
@@ -72,11 +72,6 @@ final class Login extends ClientCommand {
         """,
         "consul login -method=k8s -bearer-token-file=pod.jwt -token-sink-file=consul.token",
         "consul login -method=sso -type=oidc -token-sink-file=consul.token");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error logging in";
   }
 
   private String missingFlag() {

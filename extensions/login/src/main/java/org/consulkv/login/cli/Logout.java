@@ -11,7 +11,7 @@ import org.consulkv.cli.command.Terminal;
 /// `consul logout`.
 final class Logout extends ClientCommand {
   Logout() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error destroying token");
   }
 
   @Override
@@ -23,11 +23,6 @@ final class Logout extends ClientCommand {
         The command deletes the token that it is called with.
         """,
         "consul logout -token-file=consul.token");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error destroying token";
   }
 
   @Override

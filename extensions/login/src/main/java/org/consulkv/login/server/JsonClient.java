@@ -40,8 +40,6 @@ record JsonClient(String certificates) {
 
   /// A response with a status other than success.
   static final class StatusException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     final int status;
 
     StatusException(URI uri, int status) {

@@ -13,7 +13,7 @@ import org.consulkv.cli.json.JsonWriter;
 final class CaGetConfig extends ClientCommand {
 
   CaGetConfig() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error querying CA configuration");
     acceptJsonFormat();
   }
 
@@ -26,11 +26,6 @@ final class CaGetConfig extends ClientCommand {
         The private key is never included.
         """,
         "consul connect ca get-config > ca.json");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error querying CA configuration";
   }
 
   @Override

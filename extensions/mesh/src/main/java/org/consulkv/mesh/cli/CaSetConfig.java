@@ -18,7 +18,7 @@ final class CaSetConfig extends ClientCommand {
       flags.toggle("force-without-cross-signing", "Allows a root rotation without cross-signing");
 
   CaSetConfig() {
-    super(RequestScope.DATACENTER);
+    super(RequestScope.DATACENTER, "Error setting CA configuration");
   }
 
   @Override
@@ -32,11 +32,6 @@ final class CaSetConfig extends ClientCommand {
         certificates.
         """,
         "consul connect ca set-config -config-file=ca.json");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error setting CA configuration";
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class ConfigDelete extends ClientCommand {
   private final HclReader hcl;
 
   public ConfigDelete(HclReader hcl) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error deleting config entry");
     this.hcl = hcl;
   }
 
@@ -37,11 +37,6 @@ public final class ConfigDelete extends ClientCommand {
         "Deletes a configuration entry",
         "",
         "consul config delete -kind=service-defaults -name=web");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error deleting config entry";
   }
 
   @Override

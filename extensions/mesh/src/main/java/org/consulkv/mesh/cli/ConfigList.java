@@ -22,7 +22,7 @@ public final class ConfigList extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   public ConfigList() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error listing config entries");
   }
 
   @Override
@@ -35,19 +35,12 @@ public final class ConfigList extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error listing config entries";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (kind.text().isEmpty()) {
       return terminal.fail(EntryFlags.NO_KIND);
     }
     Request request = client.get("/v1/config/" + PercentEncoding.key(kind.text()));
-    if (!filter.text().isEmpty()) {
-      request.param("filter", filter.text());
-    }
+    request.paramIfGiven("filter", filter.text());
     Object entries = request.sendOk().json();
     if (format.printed(JsonObject.objectsOf(entries), terminal)) {
       return ExitCode.OK;

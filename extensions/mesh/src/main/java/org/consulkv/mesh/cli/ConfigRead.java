@@ -15,7 +15,7 @@ public final class ConfigRead extends ClientCommand {
   private final EntryFlags entry = EntryFlags.declare(flags);
 
   public ConfigRead() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error reading config entry");
     acceptJsonFormat();
   }
 
@@ -26,11 +26,6 @@ public final class ConfigRead extends ClientCommand {
         "Shows one configuration entry, in JSON",
         "",
         "consul config read -kind=service-defaults -name=web");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error reading config entry";
   }
 
   @Override

@@ -19,7 +19,6 @@ import org.consulkv.cli.flag.FlagKind;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
 
 /// `consul config write`.
 public final class ConfigWrite extends ClientCommand {
@@ -35,7 +34,7 @@ public final class ConfigWrite extends ClientCommand {
   private final HclReader hcl;
 
   public ConfigWrite(HclReader hcl) {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error writing config entry");
     this.hcl = hcl;
   }
 
@@ -52,11 +51,6 @@ public final class ConfigWrite extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Error writing config entry";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
     if (arguments.size() != 1) {
       return terminal.fail(
@@ -69,8 +63,7 @@ public final class ConfigWrite extends ClientCommand {
     String kind = JsonObject.textOf(entry.find("Kind"));
     String name = entry.find("Name") == null ? kind : JsonObject.textOf(entry.find("Name"));
     String label = kind + "/" + name;
-    Request request =
-        client.put("/v1/config").body(JsonWriter.compact(entry).getBytes(StandardCharsets.UTF_8));
+    Request request = client.put("/v1/config").jsonBody(entry);
     if (cas.isOn()) {
       request.param("cas", Long.toUnsignedString(modifyIndex.number()));
     }

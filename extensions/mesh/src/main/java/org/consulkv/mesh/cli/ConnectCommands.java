@@ -1,7 +1,5 @@
 package org.consulkv.mesh.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import org.consulkv.cli.agent.AgentRuntime;
 import org.consulkv.cli.client.Request;
@@ -11,7 +9,6 @@ import org.consulkv.cli.command.InputFiles;
 import org.consulkv.cli.json.JsonError;
 import org.consulkv.cli.json.JsonObject;
 import org.consulkv.cli.json.JsonReader;
-import org.consulkv.cli.json.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The commands of this package, by name, and their common code.
@@ -55,6 +52,6 @@ public final class ConnectCommands {
   }
 
   static void send(Request request, JsonObject body) {
-    request.body(JsonWriter.compact(body).getBytes(UTF_8)).sendOk().close();
+    request.jsonBody(body).sendOk().close();
   }
 }

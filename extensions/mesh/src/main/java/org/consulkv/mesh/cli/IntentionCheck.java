@@ -17,7 +17,7 @@ final class IntentionCheck extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   IntentionCheck() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error checking the connection");
   }
 
   @Override
@@ -30,11 +30,6 @@ final class IntentionCheck extends ClientCommand {
         is 2 if the request fails or an argument is missing.
         """,
         "consul intention check web db");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error checking the connection";
   }
 
   @Override

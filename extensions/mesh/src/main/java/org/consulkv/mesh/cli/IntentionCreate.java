@@ -23,7 +23,7 @@ final class IntentionCreate extends ClientCommand {
       flags.toggle("replace", "Overwrites an intention that exists for the same two services");
 
   IntentionCreate() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error creating intention");
   }
 
   @Override
@@ -38,11 +38,6 @@ final class IntentionCreate extends ClientCommand {
         """,
         "consul intention create web db",
         "consul intention create -deny '*' db");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error creating intention";
   }
 
   @Override
@@ -70,9 +65,7 @@ final class IntentionCreate extends ClientCommand {
       if (existing.status() == 404) {
         return false;
       }
-      if (existing.status() != 200) {
-        throw existing.unexpected();
-      }
+      existing.expect(200);
       String id = ConnectCommands.object(existing.json()).text("ID");
       ConnectCommands.send(
           Intentions.one(client, "PUT", id.isEmpty() ? pair : List.of(id)), intention);

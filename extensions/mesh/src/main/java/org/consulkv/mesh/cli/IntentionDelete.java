@@ -12,7 +12,7 @@ import org.consulkv.cli.command.Terminal;
 final class IntentionDelete extends ClientCommand {
 
   IntentionDelete() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error deleting the intention");
   }
 
   @Override
@@ -22,11 +22,6 @@ final class IntentionDelete extends ClientCommand {
         "Removes one intention",
         "",
         "consul intention delete web db");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error deleting the intention";
   }
 
   @Override

@@ -21,7 +21,7 @@ final class IntentionGet extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   IntentionGet() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error reading the intention");
   }
 
   @Override
@@ -34,11 +34,6 @@ final class IntentionGet extends ClientCommand {
         account, use "consul intention check".
         """,
         "consul intention get web db");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error reading the intention";
   }
 
   @Override

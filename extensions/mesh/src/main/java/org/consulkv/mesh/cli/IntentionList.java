@@ -16,7 +16,7 @@ final class IntentionList extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   IntentionList() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Failed to retrieve the intentions list");
   }
 
   @Override
@@ -31,13 +31,8 @@ final class IntentionList extends ClientCommand {
   }
 
   @Override
-  protected String failure() {
-    return "Failed to retrieve the intentions list";
-  }
-
-  @Override
   protected int run(List<String> arguments, Client client, Terminal terminal) {
-    List<JsonObject> all = JsonObject.objectsOf(client.get(Intentions.PATH).sendOk().json());
+    List<JsonObject> all = client.get(Intentions.PATH).sendOk().objects();
     if (format.printed(all, terminal)) {
       return all.isEmpty() ? ExitCode.NO_MATCH : ExitCode.OK;
     }

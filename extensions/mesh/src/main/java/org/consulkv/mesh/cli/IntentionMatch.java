@@ -21,7 +21,7 @@ final class IntentionMatch extends ClientCommand {
   private final OutputFormat format = outputFormat();
 
   IntentionMatch() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error matching intentions");
   }
 
   @Override
@@ -34,11 +34,6 @@ final class IntentionMatch extends ClientCommand {
         """,
         "consul intention match db",
         "consul intention match -source web");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error matching intentions";
   }
 
   @Override

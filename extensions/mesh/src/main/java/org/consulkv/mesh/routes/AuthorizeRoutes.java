@@ -30,17 +30,11 @@ import org.consulkv.server.format.json.JsonReader;
 import org.consulkv.server.format.json.JsonType;
 
 /// The two endpoints that decide whether one service may connect to another.
-public final class AuthorizeRoutes {
+public record AuthorizeRoutes(ReadHandler reading) {
   private static final Pattern SERVICE_PATH =
       Pattern.compile("(?:/ap/default)?/ns/default/dc/[^/]+/svc/([^/]+)");
 
   private static final JsonType<Boolean> ALLOWED = FLAG.inside("Allowed");
-
-  private final ReadHandler reading;
-
-  public AuthorizeRoutes(ReadHandler reading) {
-    this.reading = reading;
-  }
 
   public void addTo(Routes routes) {
     routes

@@ -24,16 +24,10 @@ import org.consulkv.server.format.text.GoNumberParser;
 import org.consulkv.state.connect.ServiceCa;
 
 /// The roots and the configuration of the certificate authority for services.
-public final class CaRoutes {
+public record CaRoutes(ReadHandler reading) {
   private static final ResponseFormat<ServiceCa> ROOTS = ResponseFormat.json(CaJson.ROOTS::write);
   private static final ResponseFormat<CaConfiguration> CONFIGURATION =
       ResponseFormat.json(CaJson.CONFIGURATION::write);
-
-  private final ReadHandler reading;
-
-  public CaRoutes(ReadHandler reading) {
-    this.reading = reading;
-  }
 
   public void addTo(Routes routes) {
     routes

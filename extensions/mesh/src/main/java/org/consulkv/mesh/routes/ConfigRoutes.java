@@ -27,16 +27,10 @@ import org.consulkv.state.configentry.ConfigValue;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/config`.
-public final class ConfigRoutes {
+public record ConfigRoutes(ReadHandler reading) {
   private static final ResponseFormat.JsonWriter<ConfigEntry> ENTRY =
       (json, entry) -> ConfigJson.entry(json, ConfigAnswers.of(entry));
   private static final ResponseFormat<List<ConfigEntry>> LIST = ResponseFormat.list(ENTRY);
-
-  private final ReadHandler reading;
-
-  public ConfigRoutes(ReadHandler reading) {
-    this.reading = reading;
-  }
 
   public void addTo(Routes routes) {
     routes

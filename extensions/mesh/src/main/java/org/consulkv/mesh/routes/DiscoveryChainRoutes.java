@@ -23,19 +23,11 @@ import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.state.configentry.ConfigValue.Fields;
 
 /// `/v1/discovery-chain/:service`.
-public final class DiscoveryChainRoutes {
+public record DiscoveryChainRoutes(ReadHandler reading, CaRoutes ca) {
 
   private static final ResponseFormat<Compiled> FORMAT =
       ResponseFormat.json(
           (json, compiled) -> ConfigJson.write(json, Fields.NONE.with("Chain", compiled.chain())));
-
-  private final ReadHandler reading;
-  private final CaRoutes ca;
-
-  public DiscoveryChainRoutes(ReadHandler reading, CaRoutes ca) {
-    this.reading = reading;
-    this.ca = ca;
-  }
 
   public void addTo(Routes routes) {
     Guard read = Guard.on(Resource.SERVICE, Access.READ);

@@ -28,7 +28,7 @@ import org.consulkv.server.engine.operation.Action;
 import org.consulkv.server.format.filter.Filter;
 
 /// `/v1/connect/intentions`, except `check`.
-public final class IntentionRoutes {
+public record IntentionRoutes(ReadHandler reading) {
 
   public static final ResponseFormat<List<Intention>> LIST =
       ResponseFormat.list(IntentionJson.INTENTION::write);
@@ -36,12 +36,6 @@ public final class IntentionRoutes {
       ResponseFormat.json(IntentionJson.INTENTION.list().map()::write);
   private static final ResponseFormat<Optional<Intention>> ONE =
       new NotFoundFormat<>(IntentionJson.INTENTION::write, IntentionWrites.NOT_FOUND);
-
-  private final ReadHandler reading;
-
-  public IntentionRoutes(ReadHandler reading) {
-    this.reading = reading;
-  }
 
   public void addTo(Routes routes) {
     routes

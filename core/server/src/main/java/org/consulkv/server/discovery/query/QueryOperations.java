@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.server.discovery.catalog.CatalogReader;
 import org.consulkv.server.discovery.catalog.InstanceSet;
 import org.consulkv.server.discovery.catalog.InstanceSubject;
@@ -321,7 +322,7 @@ public final class QueryOperations {
     return queries.stream().allMatch(query -> query.token().isEmpty())
         ? queries
         : queries.stream()
-            .map(query -> query.token().isEmpty() ? query : query.withToken(QueryValidator.HIDDEN))
+            .map(query -> query.token().isEmpty() ? query : query.withToken(Redaction.HIDDEN))
             .toList();
   }
 

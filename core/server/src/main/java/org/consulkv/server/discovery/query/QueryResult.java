@@ -2,6 +2,7 @@ package org.consulkv.server.discovery.query;
 
 import java.util.List;
 import java.util.UUID;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.state.catalog.CatalogQueries.Health;
 import org.consulkv.state.query.PreparedQuery;
 import org.consulkv.state.query.PreparedQuery.Failover;
@@ -33,8 +34,7 @@ public record QueryResult(
   /// whether the instances are sorted, and whether by the address of the client.
   QueryResult forCaller() {
     ServiceQuery all = query.service();
-    String near =
-        all.near().isEmpty() || all.near().equals("_ip") ? all.near() : QueryValidator.HIDDEN;
+    String near = all.near().isEmpty() || all.near().equals("_ip") ? all.near() : Redaction.HIDDEN;
     var service =
         new ServiceQuery(
             all.service(),

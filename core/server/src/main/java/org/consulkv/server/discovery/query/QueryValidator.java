@@ -3,6 +3,7 @@ package org.consulkv.server.discovery.query;
 import java.time.Duration;
 import java.util.Map;
 import org.consulkv.base.text.GoDuration;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.server.discovery.catalog.MetaValidator;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates prepared queries, with Consul's error messages.
 final class QueryValidator {
-  /// Replaces the token for clients without permission to see it.
-  static final String HIDDEN = "<hidden>";
-
   private QueryValidator() {}
 
   /// @throws ApiException if a field is invalid
@@ -21,10 +19,10 @@ final class QueryValidator {
     if (query.name().isEmpty() && query.session().isEmpty() && !query.isTemplate()) {
       throw invalid("Must be bound to a session");
     }
-    if (query.token().equals(HIDDEN)) {
+    if (query.token().equals(Redaction.HIDDEN)) {
       throw invalid(
           "Bad Token '"
-              + HIDDEN
+              + Redaction.HIDDEN
               + "', it looks like a query definition with a redacted token was submitted");
     }
     if (query.service().service().isEmpty()) {

@@ -2,6 +2,7 @@ package org.consulkv.server.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,28 +97,26 @@ public final class JsonObject implements FieldSource {
     return node == null || node.isNull() ? null : node;
   }
 
+  /// Returns the value of a field that must have this type; null if absent.
+  private @Nullable JsonNode value(String name, JsonNodeType type, String expected)
+      throws JsonDecodeException {
+    JsonNode node = value(name);
+    if (node != null && node.getNodeType() != type) {
+      throw mismatch(node, name, expected);
+    }
+    return node;
+  }
+
   @Override
   public String text(String name) throws JsonDecodeException {
-    JsonNode node = value(name);
-    if (node == null) {
-      return "";
-    }
-    if (!node.isTextual()) {
-      throw mismatch(node, name, "a string");
-    }
-    return JsonScalars.text(node.textValue());
+    JsonNode node = value(name, JsonNodeType.STRING, "a string");
+    return node == null ? "" : JsonScalars.text(node.textValue());
   }
 
   @Override
   public boolean flag(String name) throws JsonDecodeException {
-    JsonNode node = value(name);
-    if (node == null) {
-      return false;
-    }
-    if (!node.isBoolean()) {
-      throw mismatch(node, name, "true or false");
-    }
-    return node.booleanValue();
+    JsonNode node = value(name, JsonNodeType.BOOLEAN, "true or false");
+    return node != null && node.booleanValue();
   }
 
   /// A signed 64-bit number.
@@ -151,12 +150,9 @@ public final class JsonObject implements FieldSource {
   @Override
   public List<Integer> int32s(String name) throws JsonDecodeException {
     List<Integer> numbers = new ArrayList<>();
-    JsonNode node = value(name);
+    JsonNode node = value(name, JsonNodeType.ARRAY, "a list of whole numbers");
     if (node == null) {
       return numbers;
-    }
-    if (!node.isArray()) {
-      throw mismatch(node, name, "a list of whole numbers");
     }
     for (JsonNode element : node) {
       if (!element.isIntegralNumber() || !element.canConvertToInt()) {
@@ -216,12 +212,9 @@ public final class JsonObject implements FieldSource {
   @Override
   public List<Double> numbers(String name) throws JsonDecodeException {
     List<Double> numbers = new ArrayList<>();
-    JsonNode node = value(name);
+    JsonNode node = value(name, JsonNodeType.ARRAY, "a list of numbers");
     if (node == null) {
       return numbers;
-    }
-    if (!node.isArray()) {
-      throw mismatch(node, name, "a list of numbers");
     }
     for (JsonNode element : node) {
       numbers.add(real(element, name));
@@ -262,12 +255,9 @@ public final class JsonObject implements FieldSource {
   /// A list of strings; null if absent.
   @Override
   public @Nullable List<String> texts(String name) throws JsonDecodeException {
-    JsonNode node = value(name);
+    JsonNode node = value(name, JsonNodeType.ARRAY, "a list of strings");
     if (node == null) {
       return null;
-    }
-    if (!node.isArray()) {
-      throw mismatch(node, name, "a list of strings");
     }
     List<String> texts = new ArrayList<>();
     for (JsonNode element : node) {
@@ -282,12 +272,9 @@ public final class JsonObject implements FieldSource {
   /// A map of strings; null if absent.
   @Override
   public @Nullable Map<String, String> textMap(String name) throws JsonDecodeException {
-    JsonNode node = value(name);
+    JsonNode node = value(name, JsonNodeType.OBJECT, "an object of strings");
     if (node == null) {
       return null;
-    }
-    if (!node.isObject()) {
-      throw mismatch(node, name, "an object of strings");
     }
     Map<String, String> map = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
@@ -305,24 +292,15 @@ public final class JsonObject implements FieldSource {
   /// A nested object as compact JSON; empty if it is absent or has no fields.
   @Override
   public String document(String name) throws JsonDecodeException {
-    JsonNode node = value(name);
-    if (node != null && !node.isObject()) {
-      throw mismatch(node, name, "an object");
-    }
+    JsonNode node = value(name, JsonNodeType.OBJECT, "an object");
     return node == null || node.isEmpty() ? "" : node.toString();
   }
 
   /// A nested object; null if absent.
   @Override
   public @Nullable JsonObject object(String name) throws JsonDecodeException {
-    JsonNode node = value(name);
-    if (node == null) {
-      return null;
-    }
-    if (!node.isObject()) {
-      throw mismatch(node, name, "an object");
-    }
-    return new JsonObject(node, qualified(name));
+    JsonNode node = value(name, JsonNodeType.OBJECT, "an object");
+    return node == null ? null : new JsonObject(node, qualified(name));
   }
 
   /// A map of objects; empty if absent.
@@ -355,12 +333,9 @@ public final class JsonObject implements FieldSource {
   @Override
   public List<JsonObject> objects(String name) throws JsonDecodeException {
     List<JsonObject> objects = new ArrayList<>();
-    JsonNode node = value(name);
+    JsonNode node = value(name, JsonNodeType.ARRAY, "a list of objects");
     if (node == null) {
       return objects;
-    }
-    if (!node.isArray()) {
-      throw mismatch(node, name, "a list of objects");
     }
     for (JsonNode element : node) {
       if (element.isObject()) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.format.json.ConfigJson;
 import org.consulkv.server.format.json.FieldSource;
@@ -116,7 +117,8 @@ public final class AclJson {
   public static final JsonMapping<TokenView> TOKEN =
       JsonMapping.of(TokenView.class)
           .field("AccessorID", "token.accessor", ID)
-          .computed("SecretID", TEXT, it -> it.showsSecret() ? it.token().secret() : "<hidden>")
+          .computed(
+              "SecretID", TEXT, it -> it.showsSecret() ? it.token().secret() : Redaction.HIDDEN)
           .field("Description", "token.description")
           .field("Policies", POLICY_LINKS, OMIT_EMPTY)
           .field("Roles", ROLE_LINKS, OMIT_EMPTY)

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.consulkv.base.release.ConsulRelease;
+import org.consulkv.base.text.Redaction;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.login.server.AuthMethodOperations;
 import org.consulkv.login.server.LoginOperations;
@@ -144,7 +145,7 @@ final class AclMethods {
         }
         // The agent ignores the rules of a token from before Consul 1.4 unless it has a type.
         found.put("Type", found.has("Rules") ? "client" : "");
-        reply.put("Redacted", found.path("SecretID").asText().equals("<hidden>"));
+        reply.put("Redacted", found.path("SecretID").asText().equals(Redaction.HIDDEN));
         EXPANSION.stream().filter(found::has).forEach(name -> reply.set(name, found.remove(name)));
         reply.set("Token", found);
       }

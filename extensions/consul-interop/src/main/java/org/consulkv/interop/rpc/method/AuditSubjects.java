@@ -3,6 +3,7 @@ package org.consulkv.interop.rpc.method;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.consulkv.base.text.Redaction;
 
 /// Names the objects of a call for the audit log, as the path of an HTTP request does. An operation
 /// that names its own resources replaces them.
@@ -46,7 +47,7 @@ final class AuditSubjects {
     String accessor = request.path("TokenID").asText(request.at("/ACLToken/AccessorID").asText());
     if (accessor.matches("\\p{XDigit}{8}-.{27,}")
         && !request.path("TokenIDType").asText().equals("secret")) {
-      subjects.add("token:" + accessor.substring(0, 9) + "<hidden>");
+      subjects.add("token:" + accessor.substring(0, 9) + Redaction.HIDDEN);
     }
     return subjects;
   }
