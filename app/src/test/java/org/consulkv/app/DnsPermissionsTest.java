@@ -93,7 +93,7 @@ class DnsPermissionsTest {
     }
     // Each of the two agents logs both problems.
     Await.until(() ->
-        logged.list.stream().filter(event -> event.getMessage().contains("emptied")).count() >= 4);
+        logged.list.stream().filter(event -> event.getMessage().contains("of ACLs")).count() >= 4);
   }
 
   @ParameterizedTest

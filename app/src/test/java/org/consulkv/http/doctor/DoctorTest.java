@@ -329,7 +329,7 @@ class DoctorTest {
             "warning no-encryption c: gossip",
             t -> t.own.object("Protection").put("GossipEncrypted", false)),
         new Case(
-            "warning no-encryption s1: calls",
+            "warning no-encryption s1: RPC",
             t -> t.server(0).object("Protection").put("CallsVerified", false)));
   }
 
