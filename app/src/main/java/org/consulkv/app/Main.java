@@ -27,7 +27,15 @@ public final class Main {
   /// Commands that run until they are interrupted. Others are too short to pay for a signal
   /// handler.
   private static final Set<String> UNTIL_INTERRUPTED =
-      Set.of("lock", "monitor", "watch", "kv watch", "kv edit", "kv heartbeat", "services run");
+      Set.of(
+          "demo",
+          "lock",
+          "monitor",
+          "watch",
+          "kv watch",
+          "kv edit",
+          "kv heartbeat",
+          "services run");
 
   public static void main(String[] args) {
     boolean untilInterrupted =

@@ -135,7 +135,7 @@ final class ShellExamples {
     }
   }
 
-  private static String blocks(String page, String language) {
+  static String blocks(String page, String language) {
     Matcher blocks = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(page);
     return blocks.results().map(block -> block.group(1)).collect(Collectors.joining());
   }

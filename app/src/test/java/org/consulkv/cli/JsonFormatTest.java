@@ -10,11 +10,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Every command has `-format=json`, unless it is named here as one that neither lists nor reads.
 class JsonFormatTest {
   private static final String ACTIONS =
-      ".* (create|delete|set-config|set-agent-token|write|translate-rules)"
-          + "|(completion|migrate|secure|services) .*|snapshot (save|restore)"
-          + "|kv (bind|edit|heartbeat|import|purge|put|renew|sync|unbind)"
-          + "|operator limit set|operator raft (recover|remove-peer|transfer-leader)"
-          + "|agent|debug|event|force-leave|join|keygen|leave|lock|login|logout|reload|validate";
+      ".* (create|delete|set-config|set-agent-token|write|translate-rules)|(completion|demo|migrate|secure|services)"
+          + " .*|snapshot (save|restore)|kv"
+          + " (bind|edit|heartbeat|import|purge|put|renew|sync|unbind)|operator limit set|operator"
+          + " raft (recover|remove-peer|transfer-leader)"
+          + "|agent|debug|demo|event|force-leave|join|keygen|leave|lock|login|logout|reload|validate";
 
   static Stream<String> readers() {
     return AllCommands.TABLE.names().stream()

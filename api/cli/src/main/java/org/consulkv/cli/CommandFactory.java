@@ -27,6 +27,9 @@ import org.consulkv.cli.command.Command;
 import org.consulkv.cli.command.ProgramVersion;
 import org.consulkv.cli.completion.CompletionCommands;
 import org.consulkv.cli.debug.Debug;
+import org.consulkv.cli.demo.Demo;
+import org.consulkv.cli.demo.DemoFault;
+import org.consulkv.cli.demo.DemoServe;
 import org.consulkv.cli.doctor.Doctor;
 import org.consulkv.cli.event.Event;
 import org.consulkv.cli.event.Keyring;
@@ -134,6 +137,10 @@ record CommandFactory(ProgramVersion version, AgentRuntime agent) {
       case "completion bash", "completion install", "completion uninstall", "completion zsh" ->
           CompletionCommands.find(name);
 
+      case "demo" -> new Demo();
+      case "demo kill" -> new DemoFault("kill");
+      case "demo restart" -> new DemoFault("restart");
+      case "demo serve" -> new DemoServe();
       case "event" -> new Event();
       case "keyring" -> new Keyring();
       case "lock" -> new Lock();

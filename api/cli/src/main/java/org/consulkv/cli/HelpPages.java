@@ -104,6 +104,7 @@ final class HelpPages {
         equals sign. A DURATION has units, as in 500ms, 30s or 1h30m. An option
         overrides its environment variable. "consul help COMMAND" explains a command.
         """,
+        "consul demo",
         "consul agent -dev",
         "consul kv put app/color blue",
         "consul kv get -help");

@@ -12,7 +12,7 @@ import org.consulkv.cli.json.JsonObject;
 ///
 /// Threading: guarded by its own lock, which is held during requests, so that a heartbeat cannot
 /// register the instance again after [#deregister].
-final class ServiceRegistration {
+public final class ServiceRegistration {
   /// More than the two seconds for which an agent waits for its servers.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -23,13 +23,13 @@ final class ServiceRegistration {
   private boolean ended;
 
   /// @param service has an `ID`, and a TTL check with the [#checkId]
-  ServiceRegistration(Client client, JsonObject service) {
+  public ServiceRegistration(Client client, JsonObject service) {
     this.client = client;
     this.service = service;
     id = JsonObject.textOf(service.find("ID"));
   }
 
-  static String checkId(String serviceId) {
+  public static String checkId(String serviceId) {
     return "service:" + serviceId;
   }
 
@@ -49,7 +49,7 @@ final class ServiceRegistration {
   }
 
   /// Makes the instance passing, and registers it first if the agent does not have it.
-  synchronized void heartbeat() {
+  public synchronized void heartbeat() {
     if (ended) {
       throw new ClientError("the instance is deregistered");
     }
@@ -63,12 +63,12 @@ final class ServiceRegistration {
     requireOk(register());
   }
 
-  Request pass(Client through) {
+  public Request pass(Client through) {
     return through.put("/v1/agent/check/pass/" + PercentEncoding.segment(checkId(id)));
   }
 
   /// Removes the instance for good. It may be repeated.
-  synchronized void deregister() {
+  public synchronized void deregister() {
     ended = true;
     String path = "/v1/agent/service/deregister/" + PercentEncoding.segment(id);
     Response response = client.withTimeout(TIMEOUT).put(path).send();

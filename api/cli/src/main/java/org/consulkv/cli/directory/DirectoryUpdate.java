@@ -11,15 +11,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.cli.command.CommandError;
 
 /// Writes and deletes files inside one directory. The names come from keys, and are not trusted.
@@ -78,7 +77,7 @@ public final class DirectoryUpdate {
 
   private void requireReplaceable(String name) throws IOException {
     if (Files.isDirectory(root.resolve(name), NOFOLLOW_LINKS)) {
-      for (Path file : deepestFirst(root.resolve(name))) {
+      for (Path file : FileTrees.deepestFirst(root.resolve(name))) {
         if (!Files.isDirectory(file, NOFOLLOW_LINKS)
             && !deletions.contains(root.relativize(file).toString())) {
           throw refused(name, "a directory of that name contains files");
@@ -101,12 +100,12 @@ public final class DirectoryUpdate {
       }
       for (String name : writes.keySet()) {
         if (Files.isDirectory(root.resolve(name), NOFOLLOW_LINKS)) {
-          deleteTree(root.resolve(name));
+          FileTrees.delete(root.resolve(name));
         }
         DurableFiles.move(staging.resolve(name), root.resolve(name));
       }
     } finally {
-      deleteTree(staging);
+      FileTrees.delete(staging);
     }
   }
 
@@ -184,18 +183,6 @@ public final class DirectoryUpdate {
   private static boolean isEmpty(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.findAny().isEmpty();
-    }
-  }
-
-  private static void deleteTree(Path directory) throws IOException {
-    for (Path file : deepestFirst(directory)) {
-      Files.delete(file);
-    }
-  }
-
-  private static List<Path> deepestFirst(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.sorted(Comparator.reverseOrder()).toList();
     }
   }
 

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.stream.Stream;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.cli.command.Terminal;
 
 /// The file that `kv edit` gives to an editor. Its directory is private, which also protects the
@@ -65,10 +65,6 @@ final class Draft {
   }
 
   void delete() throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path path : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
+    FileTrees.delete(directory);
   }
 }

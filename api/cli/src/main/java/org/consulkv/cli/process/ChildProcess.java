@@ -134,6 +134,12 @@ public final class ChildProcess implements AutoCloseable {
     process.waitFor();
   }
 
+  /// Sends SIGKILL to the program alone, as a crash would end it, and waits for its end.
+  public void kill() {
+    process.toHandle().destroyForcibly();
+    ended.join();
+  }
+
   /// Returns the program's processes, except zombies, which have no command line.
   private List<ProcessHandle> running() {
     ProcessHandle.allProcesses()

@@ -1,0 +1,214 @@
+package org.consulkv.cli.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import org.consulkv.base.text.Quoting;
+import org.consulkv.cli.catalog.ServiceRegistration;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.Request;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.demo.Topology.Node;
+import org.consulkv.cli.demo.Topology.Role;
+import org.consulkv.cli.json.JsonObject;
+
+/// Brings up the cluster of the demo, causes faults in it, and describes their effect.
+///
+/// Threading: one thread at a time.
+final class DemoCluster {
+  private final Topology topology;
+  private final Supervisor supervisor;
+  private final Client agent;
+
+  DemoCluster(Topology topology, Supervisor supervisor) {
+    this.topology = topology;
+    this.supervisor = supervisor;
+    agent = clientOf(topology.httpPort());
+  }
+
+  private static Client clientOf(int port) {
+    return Topology.clientOf(port).withTimeout(Traffic.TIMEOUT);
+  }
+
+  /// Returns when the cluster survives the loss of any server, and has its service and its keys.
+  void start() throws InterruptedException {
+    List<Node> all = supervisor.nodes();
+    all.forEach(supervisor::start);
+    for (Node node : all) {
+      supervisor.await(node.name(), all, () -> isReady(node, true));
+    }
+    supervisor.await("the first keys", all, this::writeKeys);
+  }
+
+  private boolean writeKeys() {
+    put(agent.put("/v1/kv/app/color"), "blue");
+    put(agent.put("/v1/kv/app/max-connections"), "100");
+    for (Node web : supervisor.nodes(Role.WEB)) {
+      String check = ServiceRegistration.checkId(web.name());
+      Request backend = agent.put("/v1/kv/backends/" + web.name()).param("check", check);
+      put(backend, Topology.HOST + ":" + web.port());
+    }
+    return true;
+  }
+
+  private static void put(Request request, String value) {
+    request.body(value.getBytes(UTF_8)).sendOk().close();
+  }
+
+  /// @param inCluster whether it must also have its place in the cluster, besides answering
+  private boolean isReady(Node node, boolean inCluster) {
+    Client own = clientOf(node.port());
+    own.get(node.role() == Role.WEB ? "/" : "/v1/agent/self").sendOk().close();
+    if (!inCluster) {
+      return true;
+    }
+    return switch (node.role()) {
+      case SERVER -> {
+        own.get("/v1/agent/ready").sendOk().close();
+        yield isAliveForClient(node);
+      }
+      case CLIENT -> leaderAccordingTo(node).isPresent();
+      case WEB -> healthyPorts().contains(node.port());
+    };
+  }
+
+  /// The client agent can fail over only to servers that gossip has reported as alive.
+  private boolean isAliveForClient(Node server) {
+    return JsonObject.objectsOf(agent.get("/v1/agent/members").sendOk().json()).stream()
+        .anyMatch(it -> it.text("Name").equals(server.name()) && it.number("Status") == 1);
+  }
+
+  private List<Integer> healthyPorts() {
+    Request query = agent.get("/v1/health/service/web").param("passing", "").param("stale", "");
+    return JsonObject.objectsOf(query.sendOk().json()).stream()
+        .map(entry -> (int) entry.object("Service").number("Port"))
+        .sorted()
+        .toList();
+  }
+
+  /// Sends SIGKILL, and returns the report for the user.
+  String kill(String name) throws InterruptedException {
+    Node node = find(name);
+    if (!supervisor.isRunning(node)) {
+      throw new CommandError(
+          "Error: " + node.name() + " is not running. To start it: " + restartCommand(node));
+    }
+    return report("Killed ", node, () -> supervisor.kill(node));
+  }
+
+  /// Stops a process gracefully if it runs, starts it with its data, and returns the report.
+  String restart(String name) throws InterruptedException {
+    Node node = find(name);
+    return report(
+        "Restarted ",
+        node,
+        () -> {
+          supervisor.stop(node);
+          supervisor.start(node);
+          supervisor.await(node.name(), List.of(node), () -> isReady(node, canWrite()));
+        });
+  }
+
+  private String report(String verb, Node node, Traffic.Fault fault) throws InterruptedException {
+    Optional<Node> leader = leader();
+    boolean leads = leader.equals(Optional.of(node));
+    List<String> lines = new ArrayList<>();
+    lines.add(verb + node.name() + (leads ? ", the leader." : "."));
+    lines.add(node.role() == Role.WEB ? effectOnCalls(fault) : effectOnWrites(fault));
+    leader()
+        .filter(now -> !leader.equals(Optional.of(now)))
+        .ifPresent(now -> lines.add("The new leader is " + now.name() + "."));
+    if (!hasMajority()) {
+      lines.add("The cluster has lost its quorum: it needs two of its three servers.");
+    }
+    for (Node other : supervisor.nodes()) {
+      if (!supervisor.isRunning(other)) {
+        lines.add("To bring " + other.name() + " back: " + restartCommand(other));
+      }
+    }
+    return String.join("\n", lines);
+  }
+
+  private String effectOnWrites(Traffic.Fault fault) throws InterruptedException {
+    Traffic writes = Traffic.measure(n -> put(agent.put("/v1/kv/demo/writes"), "" + n), fault);
+    if (!writes.hasRecovered()) {
+      return "Writes fail: " + writes.lastError();
+    }
+    return "Writes paused for %d ms (%s).".formatted(writes.longestGapMillis(), writes.counts());
+  }
+
+  private String effectOnCalls(Traffic.Fault fault) throws InterruptedException {
+    IntConsumer call =
+        n -> {
+          List<Integer> ports = healthyPorts();
+          if (ports.isEmpty()) {
+            throw new ClientError("no instance is healthy");
+          }
+          clientOf(ports.get(n % ports.size())).get("/").sendOk().close();
+        };
+    Traffic calls = Traffic.measure(call, fault);
+    if (!calls.hasRecovered()) {
+      return "Calls to web fail: " + calls.lastError();
+    }
+    return "Calls to web were disturbed for %d ms (%s)."
+        .formatted(calls.hasFailures() ? calls.lastFailureMillis() : 0, calls.counts());
+  }
+
+  private String restartCommand(Node node) {
+    return Demo.program() + " demo restart" + topology.option() + " " + node.name();
+  }
+
+  private Node find(String name) {
+    if (name.equals("leader")) {
+      return leader()
+          .orElseThrow(
+              () -> new CommandError("Error: there is no leader. Name a server, such as server-1"));
+    }
+    return supervisor.nodes().stream()
+        .filter(node -> node.name().equals(name))
+        .findAny()
+        .orElseThrow(() ->
+            new CommandError(
+                "Error: the demo has no "
+                    + Quoting.go(name)
+                    + ". The names are leader, "
+                    + supervisor.nodes().stream().map(Node::name).collect(joining(", "))));
+  }
+
+  private List<Node> running(Role role) {
+    return supervisor.nodes(role).stream().filter(supervisor::isRunning).toList();
+  }
+
+  private boolean hasMajority() {
+    return running(Role.SERVER).size() >= 2;
+  }
+
+  private boolean canWrite() {
+    return hasMajority() && !running(Role.CLIENT).isEmpty();
+  }
+
+  private Optional<Node> leader() {
+    for (Node server : hasMajority() ? running(Role.SERVER) : List.<Node>of()) {
+      try {
+        return leaderAccordingTo(server);
+      } catch (ClientError _) {
+        // It is starting or has no leader, so the next one is asked.
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Node> leaderAccordingTo(Node node) {
+    Object peers = clientOf(node.port()).get("/v1/operator/raft/configuration").sendOk().json();
+    List<JsonObject> servers = peers instanceof JsonObject it ? it.objects("Servers") : List.of();
+    return servers.stream()
+        .filter(server -> server.isTrue("Leader"))
+        .flatMap(it -> running(Role.SERVER).stream().filter(n -> n.name().equals(it.text("Node"))))
+        .findAny();
+  }
+}

@@ -1,0 +1,89 @@
+package org.consulkv.cli.demo;
+
+import java.util.List;
+import org.consulkv.cli.client.ClientError;
+import org.consulkv.cli.client.PercentEncoding;
+import org.consulkv.cli.client.Response;
+import org.consulkv.cli.command.Command;
+import org.consulkv.cli.command.CommandError;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+
+/// `consul demo kill` and `consul demo restart`, which the running [Demo] carries out.
+public final class DemoFault extends Command {
+  private static final String NAMES =
+      "NAME is leader, server-1 to server-3, client, or web-1 to web-3.";
+
+  private final Flag offset = Topology.declareOffset(flags);
+  private final String verb;
+
+  /// @param verb `kill` or `restart`
+  public DemoFault(String verb) {
+    this.verb = verb;
+  }
+
+  @Override
+  public CommandHelp describe() {
+    String usage = "consul demo " + verb + " [options] NAME";
+    if (verb.equals("kill")) {
+      return new CommandHelp(
+          usage,
+          "Crashes a process of the demo, and measures the disruption",
+          NAMES
+              + """
+
+
+              The process gets SIGKILL. Meanwhile the demo sends requests 10 ms apart, and
+              retries none: writes through the client agent, or for an instance of web, calls
+              to the instances that service discovery returns. For writes it prints the
+              longest time between two successes, and for calls the time of the last failure.
+              """,
+          "consul demo kill leader",
+          "consul demo kill web-1");
+    }
+    return new CommandHelp(
+        usage,
+        "Restarts a process of the demo, and measures the disruption",
+        NAMES
+            + """
+
+
+            A running process first gets SIGTERM, as in a rolling restart. An agent keeps
+            its data. The measurement is that of "consul demo kill".
+            """,
+        "consul demo restart server-1",
+        "consul demo restart web-1");
+  }
+
+  @Override
+  protected int run(List<String> arguments, Terminal terminal) {
+    if (arguments.isEmpty() || arguments.getFirst().isEmpty()) {
+      throw new CommandError("Missing NAME argument. " + NAMES);
+    }
+    refuseSecondArgument(arguments);
+    Topology topology = Topology.of(offset);
+    String path = "/" + verb + "/" + PercentEncoding.segment(arguments.getFirst());
+    String reason = "another program answers there";
+    try (Response response =
+        Topology.clientOf(topology.controlPort()).put(path).toOtherServer().send()) {
+      if (!response.header(Demo.MARKER).isEmpty()) {
+        String report = response.text().strip();
+        if (response.status() != 200) {
+          return terminal.fail(report);
+        }
+        terminal.print(report);
+        return ExitCode.OK;
+      }
+    } catch (ClientError e) {
+      reason = e.text().replaceFirst(".*: ", "");
+    }
+    return terminal.fail(
+        """
+        Error: no demo is running on port %d (%s).
+        Start "consul demo" in another terminal, or give the -port-offset with which it runs.\
+        """
+            .formatted(topology.controlPort(), reason));
+  }
+}

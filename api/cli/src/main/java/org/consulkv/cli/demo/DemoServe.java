@@ -1,0 +1,107 @@
+package org.consulkv.cli.demo;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.consulkv.cli.catalog.ServiceRegistration;
+import org.consulkv.cli.client.Client;
+import org.consulkv.cli.client.RetryDelay;
+import org.consulkv.cli.command.ClientCommand;
+import org.consulkv.cli.command.CommandHelp;
+import org.consulkv.cli.command.ExitCode;
+import org.consulkv.cli.command.InterruptHandler;
+import org.consulkv.cli.command.RequestScope;
+import org.consulkv.cli.command.Terminal;
+import org.consulkv.cli.flag.Flag;
+import org.consulkv.cli.flag.FlagKind;
+import org.consulkv.cli.json.JsonObject;
+import org.consulkv.cli.process.Presence;
+
+/// `consul demo serve`. One process serves and holds the presence, so that a crash leaves a
+/// critical instance to look at. `consul services run` would deregister it.
+///
+/// Threading: the command's thread waits for an interrupt; others serve and send the heartbeats.
+public final class DemoServe extends ClientCommand {
+  private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+  private static final Duration DRAIN = Duration.ofMillis(500);
+
+  private final Flag id = flags.string("id", "ID", "ID of the instance").byDefault("web-4");
+  private final Flag port = flags.declare("port", FlagKind.UINT, "8544", "Port to listen on");
+
+  public DemoServe() {
+    super(RequestScope.NAMESPACE);
+  }
+
+  @Override
+  public CommandHelp describe() {
+    return new CommandHelp(
+        "consul demo serve [options]",
+        "Runs one more instance of the demo's service",
+        """
+        Answers HTTP requests on 127.0.0.1 with its ID, and registers as an instance of
+        web until you interrupt it. For your own programs, use "consul services run".
+        """,
+        "consul demo serve -id=web-5 -port=8545");
+  }
+
+  @Override
+  protected String failure() {
+    return "Error deregistering service";
+  }
+
+  @Override
+  protected int run(List<String> arguments, Client client, Terminal terminal) {
+    if (port.number() < 1 || port.number() > 0xffff) {
+      return terminal.fail("-port must be from 1 to 65535");
+    }
+    var registration = new ServiceRegistration(client, definition());
+    try (var interrupt = InterruptHandler.watch(Traffic.TIMEOUT.plus(DRAIN));
+        var presence =
+            new Presence(
+                registration::heartbeat, () -> registration.pass(client), HEARTBEAT, terminal)) {
+      String greeting = "Hello from " + id.text();
+      HttpServer server = Demo.listen((int) port.number());
+      server.createContext("/", exchange -> Demo.respond(exchange, 200, greeting));
+      server.start();
+      terminal.print(id.text() + " serves " + url());
+      Thread.ofPlatform().name("presence").daemon().start(presence::run);
+      interrupt.exitWith(ExitCode.OK);
+      interrupt.interrupted().join();
+      presence.stop();
+      registration.deregister();
+      RetryDelay.REAL.pause(DRAIN);
+      return ExitCode.OK;
+    } catch (IOException e) {
+      return terminal.fail(
+          "Error: cannot bind port " + port.number() + ": " + e.getMessage() + ". Change -port");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return ExitCode.FAILED;
+    }
+  }
+
+  private JsonObject definition() {
+    JsonObject process =
+        new JsonObject()
+            .put("CheckID", ServiceRegistration.checkId(id.text()))
+            .put("Name", "Process")
+            .put("TTL", "15s");
+    JsonObject http =
+        new JsonObject()
+            .put("CheckID", ServiceRegistration.checkId(id.text()) + ":http")
+            .put("Name", "HTTP")
+            .put("HTTP", url())
+            .put("Interval", "1s");
+    return new JsonObject()
+        .put("ID", id.text())
+        .put("Name", "web")
+        .put("Address", Topology.HOST)
+        .put("Port", port.number())
+        .put("Checks", List.of(process, http));
+  }
+
+  private String url() {
+    return "http://" + Topology.HOST + ":" + port.number() + "/";
+  }
+}
