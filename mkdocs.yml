@@ -1,6 +1,6 @@
 # The documentation as a site. docs/check builds and checks it; `mkdocs serve` shows it at http://127.0.0.1:8000/.
 site_name: consul-kv
-site_description: A replicated key-value store with service discovery, compatible with Consul
+site_description: A distributed key-value store with watches, health checks and service discovery, compatible with Consul
 site_dir: target/site
 strict: true
 hooks:
@@ -10,6 +10,7 @@ theme:
   name: material
   font: false # the site loads nothing from other hosts
   features:
+    - content.code.copy
     - navigation.sections
     - search.highlight
   palette:
@@ -37,81 +38,74 @@ markdown_extensions:
 
 nav:
   - Overview: index.md
-  - Guides:
+  - Get started:
       - Tutorial: guides/tutorial.md
       - Concepts: guides/concepts.md
+      - Examples: examples/README.md
+  - Store keys:
       - Key-value store: guides/kv.md
+      - Watches: guides/watches.md
+      - Locks and leader election: guides/locks.md
+      - Sync keys from files: guides/kv-sync.md
+  - Discover services:
       - Service discovery: guides/service-discovery.md
-      - Options of checks: guides/check-options.md
-      - Status of checks: guides/check-status.md
-      - Keys with health: guides/key-health.md
-      - Keys from files: guides/kv-sync.md
-      - Streams: guides/streams.md
-      - Locks: guides/locks.md
+      - Health checks: guides/health-checks.md
+      - Health-checked keys: guides/key-health.md
+  - Connect applications:
       - Java: guides/jvm.md
       - Other languages: guides/languages.md
-      - nginx: guides/nginx.md
-      - Web interface: guides/web-interface.md
+      - Integrations: guides/integrations.md
+  - Deploy:
       - Installation: guides/install.md
-      - Operations: guides/operations.md
-      - Monitoring: guides/monitoring.md
-      - Finding problems: guides/doctor.md
-      - Sick servers: guides/sick-servers.md
-      - When the servers are down: guides/outage.md
+      - Run a cluster: guides/operations.md
+      - Kubernetes: guides/kubernetes.md
       - Sizing: guides/sizing.md
       - Security: guides/security.md
       - Service identity: guides/service-identity.md
-      - Integrations: guides/integrations.md
-      - Migration: guides/migration.md
-  - Reference:
-      - Commands: reference/commands.md
-      - Errors of commands: reference/command-errors.md
-      - Output, editing and completion: reference/command-line.md
-      - Configuration: reference/configuration.md
-      - Metrics: reference/metrics.md
-      - What stays compatible: reference/stability.md
-      - Release 1.1 in detail: reference/release-1.1.md
-      - Compatibility with Consul: reference/compatibility.md
-      - Consul's client agents: reference/consul-agents.md
-      - Additions in Consul's releases: reference/consul-releases.md
-      - OpenAPI: reference/openapi.md
+      - Migrate from Consul: guides/migration.md
+  - Operate:
+      - Web interface: guides/web-interface.md
+      - Monitoring: guides/monitoring.md
+      - Backup and restore: guides/backup.md
+      - Upgrade and downgrade: guides/upgrade.md
+      - Rate limits and overload: guides/rate-limits.md
+  - Handle failures:
+      - Troubleshooting: guides/doctor.md
+      - Failover and degraded servers: guides/failover.md
+      - Stale reads and outages: guides/outage.md
+  - Look up:
+      - Commands and settings:
+          - Commands: reference/commands.md
+          - Output and errors: reference/command-line.md
+          - Configuration: reference/configuration.md
+          - Metrics: reference/metrics.md
+          - Agent runtime: reference/operations.md
+          - Security reference: reference/security.md
+      - APIs:
+          - HTTP API (OpenAPI): reference/openapi.md
+          - Key-value API: reference/kv.md
+          - Stream API: reference/streams.md
+          - Health check reference: reference/health-checks.md
+          - Health-checked key API: reference/key-health.md
+          - Java reference: reference/jvm.md
+      - Compatibility:
+          - Compatibility with Consul: reference/compatibility.md
+          - Migration reference: reference/migration.md
+          - Versioning and stability: reference/stability.md
       - Glossary: reference/glossary.md
-  - Reference by feature:
-      - Keys in detail: reference/kv.md
-      - Keys from files in detail: reference/kv-sync.md
-      - Keys with health in detail: reference/key-health.md
-      - Presence and draining: reference/presence.md
-      - Health thresholds: reference/health-thresholds.md
-      - Streams in detail: reference/streams.md
-      - Views on client agents: reference/views.md
-      - Operations in detail: reference/operations.md
-      - Options of checks in detail: reference/check-options.md
-      - Status of checks in detail: reference/check-status.md
-      - Automatic removal in detail: reference/removal.md
-      - Findings of the doctor: reference/doctor.md
-      - Locks in detail: reference/locks.md
-      - Java in detail: reference/jvm.md
-      - Web interface in detail: reference/web-interface.md
-      - Installation in detail: reference/install.md
-      - Monitoring in detail: reference/monitoring.md
-      - Last known answers: reference/outage.md
-      - Load and rate limits: reference/load.md
-      - Sizing in detail: reference/sizing.md
-      - Security in detail: reference/security.md
-      - Service identity in detail: reference/service-identity.md
-      - Integrations in detail: reference/integrations.md
-      - Migration in detail: reference/migration.md
-  - Internals:
-      - Architecture: internals/architecture.md
-      - Code map: internals/code-map.md
-      - Recipes: internals/recipes.md
-      - Testing: internals/testing.md
-      - Gossip: internals/gossip.md
-      - Defects of Ratis: internals/ratis.md
-      - Web interface: internals/web-interface.md
-      - Fault tests: internals/faults.md
-      - Fuzzing: internals/fuzzing.md
-      - Benchmarks: internals/benchmarks.md
-      - Releasing: internals/releasing.md
-      - Compatibility ledger: internals/compatibility-ledger.md
-      - Decision records: internals/adr/README.md
+  - Contribute:
+      - Contributing: CONTRIBUTING.md
+      - Design:
+          - Architecture: internals/architecture.md
+          - Code map: internals/code-map.md
+          - Recipes: internals/recipes.md
+          - Gossip: internals/gossip.md
+          - Apache Ratis defects: internals/ratis.md
+          - Web interface design: internals/web-interface.md
+          - Decision records: internals/adr/README.md
+      - Tests and releases:
+          - Testing: internals/testing.md
+          - Fault tests: internals/faults.md
+          - Benchmarks: internals/benchmarks.md
+          - Compatibility ledger: internals/compatibility-ledger.md
+          - Releasing: internals/releasing.md
