@@ -56,7 +56,7 @@ jobs:
       attestations: write
     steps:
       - uses: actions/checkout@v4
-      # Both processors make the same portable archive. The second download replaces the first.
+      # Both processors make the same portable archive and Helm chart. The second download replaces the first.
       - uses: actions/download-artifact@v4
         with: { name: arm64, path: target/release }
       - uses: actions/download-artifact@v4
@@ -98,7 +98,7 @@ jobs:
           IMAGE_USERNAME: ${{ secrets.IMAGE_USERNAME }}
           IMAGE_PASSWORD: ${{ secrets.IMAGE_PASSWORD }}
 
-      - name: Publish the archives, packages and checksums
+      - name: Publish the archives, packages, Helm chart and checksums
         run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file CHANGELOG.md target/release/*
         env:
           GH_TOKEN: ${{ github.token }}

@@ -8,6 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>consul-kv-cli</artifactId>
+  <name>consul-kv-cli</name>
   <description>The consul command line</description>
 
   <properties>

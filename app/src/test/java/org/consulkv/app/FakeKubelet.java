@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,27 +15,29 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.consulkv.testkit.machine.FreePort;
+import org.consulkv.testkit.machine.Programs;
 
 /// Stands in for the kubelet and the cluster's DNS: runs the pods of the namespace `consul` as
 /// processes with their arguments and volumes, and reports the results of their probes.
 ///
 /// There are no containers. A pod has a loopback address, on which all its ports listen, and a
 /// directory in place of `/consul`. DNS lags: it has a pod's new address only when that has
-/// started.
+/// started. The name of a service with a cluster IP stands for one of its ready pods.
 ///
 /// Threading: confined to the thread of the test.
 final class FakeKubelet implements AutoCloseable {
@@ -53,20 +56,37 @@ final class FakeKubelet implements AutoCloseable {
   static final class Pod {
     final String name;
     final String address;
+
+    /// The directory that stands for `/`.
+    final Path root;
+
     private final JsonNode resource;
     private final Integration.Program program;
     private boolean started;
     private String reported = "";
 
-    private Pod(JsonNode resource, String address, Integration.Program program) {
+    private Pod(JsonNode resource, String address, Path root, Integration.Program program) {
       this.name = resource.at("/metadata/name").asText();
       this.address = address;
+      this.root = root;
       this.resource = resource;
       this.program = program;
     }
 
     boolean isReady() {
       return reported.equals("True");
+    }
+
+    boolean hasSucceeded() {
+      return !program.process().isAlive() && program.process().exitValue() == 0;
+    }
+
+    String log() {
+      return program.output();
+    }
+
+    private boolean matches(JsonNode selector) {
+      return resource.at("/metadata/labels").properties().containsAll(selector.properties());
     }
   }
 
@@ -80,11 +100,28 @@ final class FakeKubelet implements AutoCloseable {
     tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null); // as a kubelet
     probes = HttpClient.newBuilder().sslContext(tls).version(HttpClient.Version.HTTP_1_1).build();
     writeDns();
+    Path consul = Files.createDirectories(folder.resolve("bin")).resolve("consul");
+    Files.writeString(consul, "#!/bin/sh\nexec '" + String.join("' '", java()) + "' \"$@\"\n");
+    Files.setPosixFilePermissions(consul, PosixFilePermissions.fromString("rwx------"));
   }
 
-  /// The running pods, by name.
-  Collection<Pod> pods() {
-    return List.copyOf(pods.values());
+  /// The started pods with these labels, by name.
+  List<Pod> pods(JsonNode selector) {
+    return pods.values().stream().filter(pod -> pod.matches(selector)).toList();
+  }
+
+  /// The started pods of a component of a Helm release, by name.
+  List<Pod> pods(String release, String component) {
+    return pods(
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("app.kubernetes.io/instance", release)
+            .put("app.kubernetes.io/component", component));
+  }
+
+  /// The value of `PATH` for scripts: it has `consul` and the programs of the tests.
+  String path() {
+    return folder + "/bin:" + Programs.directory() + "/bin:" + System.getenv("PATH");
   }
 
   /// Stops the pods that were deleted, starts the new ones, and probes all.
@@ -112,8 +149,11 @@ final class FakeKubelet implements AutoCloseable {
         }
       }
       for (Pod pod : pods.values()) {
-        report(pod);
+        if (pod.resource.at("/spec/restartPolicy").asText().equals("Always")) {
+          report(pod);
+        }
       }
+      publishServices();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -172,29 +212,39 @@ final class FakeKubelet implements AutoCloseable {
       mount(named(resource.at("/spec/volumes"), mount.path("name")), path, relocate);
     }
     Map<String, String> fields = Map.of("metadata.name", name, "status.podIP", address);
-    List<String> command = new ArrayList<>(java());
-    command.add(1, "-Djdk.net.hosts.file=" + folder.resolve("hosts"));
+    Map<String, String> environment = new HashMap<>();
+    for (JsonNode variable : container.path("env")) {
+      String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
+      String value = fields.getOrDefault(field, relocate.apply(variable.path("value").asText()));
+      environment.put(variable.path("name").asText(), value);
+    }
+    List<String> command = new ArrayList<>();
     for (JsonNode argument : container.path("args")) {
       String text = relocate.apply(argument.asText());
-      for (JsonNode variable : container.path("env")) {
-        String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
-        String value = fields.getOrDefault(field, variable.path("value").asText());
-        text = text.replace("$(" + variable.path("name").asText() + ")", value);
+      for (Map.Entry<String, String> variable : environment.entrySet()) {
+        text = text.replace("$(" + variable.getKey() + ")", variable.getValue());
       }
       command.add(text);
     }
-    command.add("-client=" + address);
-    command.add("-hcl=addresses { http = \"" + address + "\" }");
+    // As the image's entry point, this runs other arguments as a program.
+    if (command.getFirst().equals("agent")) {
+      command.addAll(0, java());
+      command.add("-client=" + address);
+      command.add("-hcl=addresses { http = \"" + address + "\" }");
+    }
     Path log = root.resolve("log");
-    Process process =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    return new Pod(resource, address, new Integration.Program(process, log));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().putAll(environment);
+    builder.environment().put("PATH", path());
+    return new Pod(resource, address, root, new Integration.Program(builder.start(), log));
   }
 
   /// The command that stands for the program `consul`.
-  static List<String> java() {
+  private List<String> java() {
     return List.of(
         System.getProperty("java.home") + "/bin/java",
+        "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
         "--enable-native-access=ALL-UNNAMED",
@@ -213,6 +263,10 @@ final class FakeKubelet implements AutoCloseable {
       Files.createSymbolicLink(path, disk);
       return;
     }
+    if (volume.has("emptyDir")) {
+      Files.createDirectory(path);
+      return;
+    }
     Path hidden = Files.createDirectories(path.resolve("..data"));
     for (JsonNode source : volume.at("/projected/sources")) {
       for (Map.Entry<String, String> file : files(source).entrySet()) {
@@ -228,15 +282,19 @@ final class FakeKubelet implements AutoCloseable {
     JsonNode reference = source.path(secret ? "secret" : "configMap");
     String path = (secret ? "secrets/" : "configmaps/") + reference.path("name").asText();
     Map<String, String> files = new HashMap<>();
-    if (!reference.path("optional").asBoolean()
-        || !kubernetes.send("GET", NAMESPACE + path, "").startsWith("404")) {
-      for (Map.Entry<String, JsonNode> file : get(path).path("data").properties()) {
-        String text = file.getValue().asText();
-        files.put(
-            file.getKey(), secret ? new String(Base64.getDecoder().decode(text), UTF_8) : text);
-      }
+    for (Map.Entry<String, JsonNode> file : get(path).path("data").properties()) {
+      String text = file.getValue().asText();
+      files.put(file.getKey(), secret ? new String(Base64.getDecoder().decode(text), UTF_8) : text);
     }
-    return files;
+    if (!reference.has("items")) {
+      return files;
+    }
+    Map<String, String> selected = new HashMap<>();
+    for (JsonNode item : reference.path("items")) {
+      String key = item.path("key").asText();
+      selected.put(item.path("path").asText(), Objects.requireNonNull(files.get(key), key));
+    }
+    return selected;
   }
 
   private void report(Pod pod) throws IOException {
@@ -257,19 +315,31 @@ final class FakeKubelet implements AutoCloseable {
     }
     String service = pod.resource.at("/spec/subdomain").asText();
     String host = pod.name + "." + service;
-    if (pod.started && !pod.address.equals(dns.get(host)) && publishes(service, pod)) {
+    if (pod.started
+        && !service.isEmpty()
+        && !pod.address.equals(dns.get(host))
+        && publishes(service, pod)) {
       dns.put(host, pod.address);
       writeDns();
     }
   }
 
+  private void publishServices() throws IOException {
+    for (JsonNode service : get("services").path("items")) {
+      if (!service.at("/spec/clusterIP").asText().equals("None")) {
+        pods(service.at("/spec/selector")).stream()
+            .filter(Pod::isReady)
+            .findFirst()
+            .ifPresent(pod -> dns.put(service.at("/metadata/name").asText(), pod.address));
+      }
+    }
+    writeDns();
+  }
+
   private boolean publishes(String service, Pod pod) {
     JsonNode spec = get("services/" + service).path("spec");
     return spec.path("clusterIP").asText().equals("None")
-        && pod.resource
-            .at("/metadata/labels")
-            .properties()
-            .containsAll(spec.path("selector").properties())
+        && pod.matches(spec.path("selector"))
         && (pod.isReady() || spec.path("publishNotReadyAddresses").asBoolean());
   }
 
@@ -286,7 +356,7 @@ final class FakeKubelet implements AutoCloseable {
     return Integration.json(answer.substring("200 ".length()));
   }
 
-  private static JsonNode named(JsonNode list, JsonNode name) {
+  static JsonNode named(JsonNode list, JsonNode name) {
     return list.valueStream()
         .filter(item -> item.path("name").equals(name))
         .findFirst()

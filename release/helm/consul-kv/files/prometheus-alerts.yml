@@ -1,0 +1,1 @@
+../../../../app/src/dist/share/prometheus-alerts.yml

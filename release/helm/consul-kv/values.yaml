@@ -1,0 +1,110 @@
+# docs/guides/kubernetes.md explains how to install and operate this chart.
+
+# The prefix of all resource names. The default is the release name.
+fullnameOverride: ""
+# Labels for all resources.
+commonLabels: {}
+
+image:
+  # The image is not published: push it to your registry, and name it here.
+  repository: consul-kv
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets with registry credentials.
+  pullSecrets: []
+
+# Both are part of the server certificates. Do not change them after the installation.
+datacenter: dc1
+domain: consul
+
+secure:
+  # ACLs, TLS and gossip encryption, as with "consul agent -secure". This cannot change after the installation.
+  enabled: true
+  # A Secret with the files of "consul secure init". Without it, the chart generates the secrets once.
+  # Set it if you deploy with "helm template" or Argo CD, which would generate different secrets every time.
+  existingSecret: ""
+
+# For all pods. Where the platform assigns the user, as OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 100
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch # otherwise each start makes the secrets on the volume group-readable
+  seccompProfile: { type: RuntimeDefault }
+
+server:
+  # 1, 3, 5 or 7.
+  replicas: 3
+  # Kubernetes does not allow changes to these after the installation.
+  storage:
+    size: 10Gi
+    # Empty for the cluster's default storage class.
+    storageClass: ""
+  # The heap is half of the memory limit. A CPU limit would pause the server, and so cause leader elections.
+  resources:
+    requests: { cpu: 500m, memory: 2Gi }
+    limits: { memory: 2Gi }
+  # Lets a node drain evict a server only while all others are ready.
+  disruptionBudget:
+    enabled: true
+  # Whether each server needs its own node: required, preferred or none. affinity.podAntiAffinity replaces this.
+  antiAffinity: required
+  # A constraint without a labelSelector selects the servers of this release.
+  topologySpreadConstraints:
+    - { topologyKey: topology.kubernetes.io/zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway }
+  # Agent configuration, with the keys of docs/reference/configuration.md. A change restarts one server at a time.
+  extraConfig:
+    performance: { raft_multiplier: 1 } # the fastest failover; use 5 on slow machines or networks
+    kv_history: { enabled: true }
+    ui_config: { enabled: true }
+  # Names of Secrets whose keys are further configuration files (*.hcl or *.json), for example with tokens.
+  extraConfigSecrets: []
+  # Environment variables, such as CONSUL_JAVA_OPTS.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  # An existing service account, for example to upload snapshots. The agent does not use the Kubernetes API.
+  serviceAccountName: ""
+  priorityClassName: ""
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  podLabels: {}
+  podAnnotations: {}
+
+# A client agent on every node. The other values mean the same as for the servers.
+client:
+  enabled: false
+  resources:
+    requests: { cpu: 100m, memory: 256Mi }
+    limits: { memory: 512Mi }
+  extraConfig: {}
+  extraConfigSecrets: []
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  serviceAccountName: ""
+  priorityClassName: ""
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  podLabels: {}
+  podAnnotations: {}
+
+# The labels must match the selectors of your Prometheus and Grafana.
+monitoring:
+  # Makes the Prometheus Operator scrape the servers. With secure.enabled, a Job creates the ACL token for that.
+  serviceMonitor:
+    enabled: false
+    interval: 15s
+    labels: {}
+  # The alert rules and the dashboard cover all releases that a Prometheus scrapes, so enable them in only one.
+  prometheusRule:
+    enabled: false
+    labels: {}
+  # A ConfigMap for Grafana's dashboard sidecar.
+  dashboard:
+    enabled: false
+    labels: { grafana_dashboard: "1" }
