@@ -30,7 +30,7 @@ public final class DemoServe extends ClientCommand {
   private final Flag port = flags.declare("port", FlagKind.UINT, "8544", "Port to listen on");
 
   public DemoServe() {
-    super(RequestScope.NAMESPACE);
+    super(RequestScope.NAMESPACE, "Error deregistering service");
   }
 
   @Override
@@ -43,11 +43,6 @@ public final class DemoServe extends ClientCommand {
         web until you interrupt it. For your own programs, use "consul services run".
         """,
         "consul demo serve -id=web-5 -port=8545");
-  }
-
-  @Override
-  protected String failure() {
-    return "Error deregistering service";
   }
 
   @Override
