@@ -35,8 +35,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// through a client agent. Another token uses both as an application would.
 ///
 /// The test counts instead of measuring times. With one FIFO queue, a costly request of the modest
-/// token would wait for the whole backlog of the noisy one. With fair queuing, only a few noisy
-/// requests complete meanwhile, on a slow machine as on a fast one.
+/// token would wait for the whole backlog of the noisy one. Then either that backlog completes
+/// meanwhile, or the request exceeds the queue's maximum wait and is rejected. With fair queuing,
+/// it succeeds, and only a few noisy requests complete meanwhile.
 @Isolated
 @FaultTier
 class NoisyClientTest {
