@@ -53,7 +53,7 @@ class TypicalMistakesTest {
           kv put k v -ttl=30s | consul kv put -ttl=30s k v | kv put -ttl=30s k v
           kv get app/ -recurse | consul kv get -recurse app/ | kv get -recurse app/
           kv get -recursive app/ | Did you mean -recurse? | kv get -recurse app/
-          kv get app/* | no wildcard | kv get -recurse app/
+          kv get app/* | not a wildcard | kv get -recurse app/
           kv get app/ | add -recurse | kv get -recurse app/
           kv get -datacenter=x app/color | datacenters: dc1. | kv get -datacenter=dc1 app/color
           kv put -http=localhost:8080 h | http://localhost:8080 | kv put -http=http://localhost:8080 h
@@ -85,7 +85,7 @@ class TypicalMistakesTest {
           agent -server | -data-dir
           kv put file pom.xml | @pom.xml
           services register -name=a -address=h:1 | only a host
-          kv delete app/* | no wildcard
+          kv delete app/* | not a wildcard
           kv get -passing absent | consul kv health
           kv watch app/ echo hi | consul watch -type=keyprefix
           kv diff a b | -from and -to

@@ -63,9 +63,10 @@ class FailureAdviceTest {
   }
 
   /// `acl translate-rules` calls no agent, and the report of `doctor` has a test of its own.
+  /// `demo serve` binds a fixed port, and runs until a signal.
   static Stream<String> commands() {
     return AllCommands.TABLE.names().stream()
-        .filter(name -> !name.equals("acl translate-rules") && !name.equals("doctor"))
+        .filter(name -> !name.matches("acl translate-rules|doctor|demo serve"))
         .filter(name -> AllCommands.TABLE.find(name) instanceof ClientCommand);
   }
 

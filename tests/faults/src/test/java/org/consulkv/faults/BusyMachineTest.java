@@ -68,7 +68,10 @@ class BusyMachineTest {
           "%d writes succeeded and %d failed in %d s%n",
           written.get(), failed.get(), DURATION.toSeconds());
       assertThat(DiskCluster.term(cluster)).as("term: %s", cluster.tails()).isEqualTo(term);
-      assertThat(written.get()).isPositive();
+      assertThat(written.get()).as("successful writes").isGreaterThan(failed.get());
+      for (Node server : cluster.nodes()) {
+        assertThat(new Kv(server.client()).put("busy/last", "v").done()).isPresent();
+      }
       Replicas.assertAgree(cluster.nodes());
     }
   }
