@@ -43,8 +43,9 @@ server:
     # Empty for the cluster's default storage class.
     storageClass: ""
   # The heap is half of the memory limit. A CPU limit would pause the server, and so cause leader elections.
+  # Kubernetes takes the memory request from the limit.
   resources:
-    requests: { cpu: 500m, memory: 2Gi }
+    requests: { cpu: 500m }
     limits: { memory: 2Gi }
   # Lets a node drain evict a server only while all others are ready.
   disruptionBudget:
@@ -77,6 +78,7 @@ server:
 # A client agent on every node. The other values mean the same as for the servers.
 client:
   enabled: false
+  # If you lower the memory limit below the request, lower the request too.
   resources:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 512Mi }

@@ -27,7 +27,9 @@ component, and further labels. */}}
 {{- $labels := include "consul-kv.podLabels" (list $root (index . 2) (last .)) | fromYaml }}
 {{- $_ := set $labels "app.kubernetes.io/managed-by" $root.Release.Service }}
 {{- $_ := set $labels "app.kubernetes.io/version" $root.Chart.AppVersion }}
-{{- $_ := set $labels "helm.sh/chart" (printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_") -}}
+{{- $_ := set $labels "helm.sh/chart" (printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_") }}
+{{- /* No selector of the chart depends on these labels, so the user's replace ours. */}}
+{{- $labels = mergeOverwrite $labels (last . | default dict) -}}
 name: {{ printf "%s%s" (include "consul-kv.name" $root) (index . 1) | quote }}
 namespace: {{ $root.Release.Namespace | quote }}
 labels: {{- toYaml $labels | nindent 2 }}

@@ -78,6 +78,7 @@ class HelmValuesTest {
           server.resources.limits.memory=2GB               | memory
           secure.enabled=yes                               | enabled
           image.repository=consul-kv:2.0.0                 | repository
+          image.tag=sha256:0a1b                            | tag
           datacenter=West Coast                            | datacenter
           monitoring.serviceMonitor.interval=15            | interval
           fullnameOverride=1st                             | set fullnameOverride to
@@ -87,6 +88,13 @@ class HelmValuesTest {
           """)
   void rejectsABadValueByItsName(String setting, String message) throws Exception {
     assertThat(helm(1, "template", "--set=" + setting)).contains(message);
+  }
+
+  @Test
+  void aMonitoringLabelReplacesTheChartsOwn() throws Exception {
+    String values = "monitoring.serviceMonitor.labels.app\\.kubernetes\\.io/instance=prometheus";
+    assertThat(helm(0, "template", "--set=monitoring.serviceMonitor.enabled=true," + values))
+        .contains("app.kubernetes.io/instance: prometheus");
   }
 
   /// Two groups of that size must overlap, or each could bootstrap a cluster.
