@@ -82,9 +82,23 @@ class DemoTest {
     String kill = "consul demo kill -port-offset=7 ";
     assertThat(second.run(kill + "web-1")).contains("web-1 is not running", FAILURE);
     assertThat(second.run(kill + "web-9")).contains("no \"web-9\"", "server-1", FAILURE);
+    assertThat(second.run("consul maint -enable && consul demo restart -port-offset=7 web-1"))
+        .contains("Restarted web-1", "no instance is healthy", SUCCESS);
     assertThat(second.run(kill + "client")).contains("Writes fail", SUCCESS);
     assertThat(second.run("consul demo restart -port-offset=7 client")).contains("Writes paused");
     assertThat(second.run("consul demo -port-offset=7")).contains("Another demo", FAILURE);
+  }
+
+  @Test
+  void reportsNoLossOfQuorumAfterServersHaveLeft() throws Exception {
+    first.type("consul demo");
+    String _ = first.awaitOutput(READY);
+    String leave = "consul leave -http-addr=127.0.0.1:851";
+    assertThat(second.run(leave + "1 && " + leave + "2")).contains(SUCCESS);
+
+    assertThat(second.run("consul demo restart server-3"))
+        .contains("Restarted server-3, the leader.", "Writes paused")
+        .doesNotContain("quorum", "new leader");
   }
 
   @Test

@@ -22,8 +22,8 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul demo`.
 ///
-/// Threading: the command's thread starts the cluster and waits for an interrupt. One thread of the
-/// HTTP server causes the faults, one at a time. The shutdown hook stops the processes.
+/// Threading: the command's thread starts the cluster and waits for an interrupt. Threads of the
+/// HTTP server cause the faults. The shutdown hook stops the processes.
 public final class Demo extends Command {
   /// The header that distinguishes the supervisor from another program on its port.
   static final String MARKER = "X-Consul-Demo";
@@ -89,6 +89,7 @@ public final class Demo extends Command {
       terminal.print("Starting three servers, a client agent and three instances of web ...");
       cluster.start();
       control.createContext("/", exchange -> causeFault(cluster, exchange));
+      control.setExecutor(Thread::startVirtualThread);
       control.start();
       terminal.print(welcome(topology, supervisor.directory(), terminal));
       interrupt.interrupted().join();
@@ -105,13 +106,13 @@ public final class Demo extends Command {
   private static void causeFault(DemoCluster cluster, HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     String name = path.substring(path.indexOf('/', 1) + 1);
+    if (!exchange.getRequestMethod().equals("PUT") || !path.matches("(?s)/(kill|restart)/.*")) {
+      respond(exchange, 404, "This port is for consul demo kill and consul demo restart.");
+      return;
+    }
     try {
-      if (!exchange.getRequestMethod().equals("PUT") || !path.matches("(?s)/(kill|restart)/.*")) {
-        respond(exchange, 404, "This port is for consul demo kill and consul demo restart.");
-      } else {
-        respond(
-            exchange, 200, path.startsWith("/kill/") ? cluster.kill(name) : cluster.restart(name));
-      }
+      String report = path.startsWith("/kill/") ? cluster.kill(name) : cluster.restart(name);
+      respond(exchange, 200, report);
     } catch (CommandError e) {
       respond(exchange, 409, e.text());
     } catch (InterruptedException e) {

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import org.consulkv.base.text.Quoting;
 import org.consulkv.cli.catalog.ServiceRegistration;
@@ -19,11 +20,14 @@ import org.consulkv.cli.json.JsonObject;
 
 /// Brings up the cluster of the demo, causes faults in it, and describes their effect.
 ///
-/// Threading: one thread at a time.
+/// Threading: thread-safe after [#start]. A fault is rejected while another one is in progress.
 final class DemoCluster {
+  private static final String PEERS = "/v1/operator/raft/configuration";
+
   private final Topology topology;
   private final Supervisor supervisor;
   private final Client agent;
+  private final AtomicBoolean inFault = new AtomicBoolean();
 
   DemoCluster(Topology topology, Supervisor supervisor) {
     this.topology = topology;
@@ -72,8 +76,8 @@ final class DemoCluster {
         own.get("/v1/agent/ready").sendOk().close();
         yield isAliveForClient(node);
       }
-      case CLIENT -> leaderAccordingTo(node).isPresent();
-      case WEB -> healthyPorts().contains(node.port());
+      case CLIENT -> own.get(PEERS).sendOk().json() != null; // only a leader answers that
+      case WEB -> passesOwnChecks(node);
     };
   }
 
@@ -81,6 +85,16 @@ final class DemoCluster {
   private boolean isAliveForClient(Node server) {
     return JsonObject.objectsOf(agent.get("/v1/agent/members").sendOk().json()).stream()
         .anyMatch(it -> it.text("Name").equals(server.name()) && it.number("Status") == 1);
+  }
+
+  /// Ignores other checks, such as maintenance mode, which a restart does not end.
+  private boolean passesOwnChecks(Node web) {
+    String own = ServiceRegistration.checkId(web.name());
+    return JsonObject.objectsOf(agent.get("/v1/health/checks/web").sendOk().json()).stream()
+        .filter(check -> check.text("CheckID").matches(own + "(:http)?"))
+        .map(check -> check.text("Status"))
+        .toList()
+        .equals(List.of("passing", "passing"));
   }
 
   private List<Integer> healthyPorts() {
@@ -115,6 +129,17 @@ final class DemoCluster {
   }
 
   private String report(String verb, Node node, Traffic.Fault fault) throws InterruptedException {
+    if (inFault.getAndSet(true)) {
+      throw new CommandError("Error: another kill or restart is in progress. Try again after it");
+    }
+    try {
+      return describe(verb, node, fault);
+    } finally {
+      inFault.set(false);
+    }
+  }
+
+  private String describe(String verb, Node node, Traffic.Fault fault) throws InterruptedException {
     Optional<Node> leader = leader();
     boolean leads = leader.equals(Optional.of(node));
     List<String> lines = new ArrayList<>();
@@ -123,8 +148,8 @@ final class DemoCluster {
     leader()
         .filter(now -> !leader.equals(Optional.of(now)))
         .ifPresent(now -> lines.add("The new leader is " + now.name() + "."));
-    if (!hasMajority()) {
-      lines.add("The cluster has lost its quorum: it needs two of its three servers.");
+    if (!hasQuorum()) {
+      lines.add("The cluster has lost its quorum: a majority of the servers must be running.");
     }
     for (Node other : supervisor.nodes()) {
       if (!supervisor.isRunning(other)) {
@@ -184,31 +209,40 @@ final class DemoCluster {
     return supervisor.nodes(role).stream().filter(supervisor::isRunning).toList();
   }
 
-  private boolean hasMajority() {
-    return running(Role.SERVER).size() >= 2;
+  private boolean canWrite() {
+    return hasQuorum() && !running(Role.CLIENT).isEmpty();
   }
 
-  private boolean canWrite() {
-    return hasMajority() && !running(Role.CLIENT).isEmpty();
+  /// Counts the voters of the Raft group, which `consul leave` can make smaller than three.
+  private boolean hasQuorum() {
+    List<JsonObject> voters = peers().stream().filter(peer -> peer.isTrue("Voter")).toList();
+    return 2 * voters.stream().flatMap(peer -> runningNode(peer).stream()).count() > voters.size();
   }
 
   private Optional<Node> leader() {
-    for (Node server : hasMajority() ? running(Role.SERVER) : List.<Node>of()) {
-      try {
-        return leaderAccordingTo(server);
-      } catch (ClientError _) {
-        // It is starting or has no leader, so the next one is asked.
-      }
-    }
-    return Optional.empty();
+    return peers().stream().filter(it -> it.isTrue("Leader")).findAny().flatMap(this::runningNode);
   }
 
-  private Optional<Node> leaderAccordingTo(Node node) {
-    Object peers = clientOf(node.port()).get("/v1/operator/raft/configuration").sendOk().json();
-    List<JsonObject> servers = peers instanceof JsonObject it ? it.objects("Servers") : List.of();
-    return servers.stream()
-        .filter(server -> server.isTrue("Leader"))
-        .flatMap(it -> running(Role.SERVER).stream().filter(n -> n.name().equals(it.text("Node"))))
+  private Optional<Node> runningNode(JsonObject peer) {
+    return running(Role.SERVER).stream()
+        .filter(it -> it.name().equals(peer.text("Node")))
         .findAny();
+  }
+
+  /// Returns the Raft group as a running server sees it, preferably one that knows a leader.
+  private List<JsonObject> peers() {
+    List<JsonObject> peers = List.of();
+    for (Node server : running(Role.SERVER)) {
+      try {
+        Object group = clientOf(server.port()).get(PEERS).param("stale", "").sendOk().json();
+        peers = group instanceof JsonObject it ? it.objects("Servers") : peers;
+      } catch (ClientError _) {
+        // It is starting, so the next one is asked.
+      }
+      if (peers.stream().anyMatch(it -> it.isTrue("Leader") && runningNode(it).isPresent())) {
+        break;
+      }
+    }
+    return peers;
   }
 }

@@ -78,6 +78,9 @@ public final class DemoFault extends Command {
       }
     } catch (ClientError e) {
       reason = e.text().replaceFirst(".*: ", "");
+      if (reason.matches("(?i).*(EOF|reset).*")) {
+        return terminal.fail("Error: the demo has stopped before it reported the result");
+      }
     }
     return terminal.fail(
         """
