@@ -61,7 +61,7 @@ final class SnapshotCommand implements AutoCloseable {
       read.completeOnTimeout(null, OUTPUT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
       String result =
           ended
-              ? "ended with status " + process.exitValue()
+              ? "exited with status " + process.exitValue()
               : "timed out after " + GoDuration.format(config.timeout());
       String reason = oneLine(errors);
       throw new IOException("the command " + result + (reason.isEmpty() ? "" : ": " + reason));
