@@ -20,7 +20,7 @@ final class Hints {
 
   private final SequencedMap<String, Supplier<List<String>>> waiting = new LinkedHashMap<>();
   private final Set<String> printed = new HashSet<>();
-  private boolean hasShownUsage;
+  private boolean isExplained;
 
   synchronized void attach(String error, Supplier<List<String>> hints) {
     waiting.putLast(error, hints);
@@ -31,7 +31,7 @@ final class Hints {
 
   /// Removes and returns the hints for the errors that this line reports.
   synchronized List<Supplier<List<String>>> take(String line) {
-    hasShownUsage |= line.contains("Usage: ");
+    isExplained |= line.contains("Usage: ") || line.matches("(?s)Error! .+?:\\d+: .*");
     List<Supplier<List<String>>> due = new ArrayList<>();
     for (var entry : waiting.entrySet()) {
       if (line.contains(entry.getKey())) {
@@ -42,9 +42,10 @@ final class Hints {
     return due;
   }
 
-  /// Whether a hint or the usage was printed.
+  /// Whether a hint or the usage was printed, or an error that names a line of a file. Examples of
+  /// the command would not help with that.
   synchronized boolean hasAdvised() {
-    return hasShownUsage || !printed.isEmpty();
+    return isExplained || !printed.isEmpty();
   }
 
   /// Returns false if the hint must not be printed, because it was already.
