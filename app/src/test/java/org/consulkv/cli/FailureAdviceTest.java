@@ -62,8 +62,8 @@ class FailureAdviceTest {
     agent.close();
   }
 
-  /// `acl translate-rules` calls no agent, and the report of `doctor` has a test of its own.
-  /// `demo serve` binds a fixed port, and runs until a signal.
+  /// `acl translate-rules` calls no agent, and the report of `doctor` has a test of its own. `demo
+  /// serve` binds a fixed port, and runs until a signal.
   static Stream<String> commands() {
     return AllCommands.TABLE.names().stream()
         .filter(name -> !name.matches("acl translate-rules|doctor|demo serve"))

@@ -177,7 +177,7 @@ final class Transport implements AutoCloseable {
               && raw.request().headers().firstValue("X-Consul-Token").isEmpty()
               && header("X-Consul-Default-ACL-Policy").equals("deny")
           ? "; ACLs may hide data, because the client has no token: set CONSUL_HTTP_TOKEN or"
-                + " CONSUL_HTTP_TOKEN_FILE"
+              + " CONSUL_HTTP_TOKEN_FILE"
           : "";
     }
 
