@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.consulkv.base.file.FileErrors;
 import org.consulkv.cli.command.Columns;
@@ -144,21 +145,27 @@ public final class Demo extends Command {
         .row(kill + " web-1", "# crash an instance of the service")
         .row(consul + " health web", "# see its health check fail")
         .row(kill + " leader", "# crash the leader, and see the failover");
-    return """
+    return String.format(
+        Locale.ROOT,
+        """
 
-    The cluster is ready.
+        The cluster is ready.
 
-      Web interface  http://%s/ui/
-      DNS            dig @%s -p %d web.service.consul SRV
-      Logs and data  %s
+          Web interface  http://%s/ui/
+          DNS            dig @%s -p %d web.service.consul SRV
+          Logs and data  %s
 
-    Five things to try in a second terminal:
+        Five things to try in a second terminal:
 
-    %s
+        %s
 
-    Ctrl+C stops the cluster and deletes its data.\
-    """
-        .formatted(address, Topology.HOST, topology.dnsPort(), directory, tries);
+        Ctrl+C stops the cluster and deletes its data.\
+        """,
+        address,
+        Topology.HOST,
+        topology.dnsPort(),
+        directory,
+        tries);
   }
 
   /// The word with which the user can run this program again.

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
@@ -164,7 +165,8 @@ final class DemoCluster {
     if (!writes.hasRecovered()) {
       return "Writes fail: " + writes.lastError();
     }
-    return "Writes paused for %d ms (%s).".formatted(writes.longestGapMillis(), writes.counts());
+    return String.format(
+        Locale.ROOT, "Writes paused for %d ms (%s).", writes.longestGapMillis(), writes.counts());
   }
 
   private String effectOnCalls(Traffic.Fault fault) throws InterruptedException {
@@ -180,8 +182,11 @@ final class DemoCluster {
     if (!calls.hasRecovered()) {
       return "Calls to web fail: " + calls.lastError();
     }
-    return "Calls to web were disturbed for %d ms (%s)."
-        .formatted(calls.hasFailures() ? calls.lastFailureMillis() : 0, calls.counts());
+    return String.format(
+        Locale.ROOT,
+        "Calls to web were disturbed for %d ms (%s).",
+        calls.hasFailures() ? calls.lastFailureMillis() : 0,
+        calls.counts());
   }
 
   private String restartCommand(Node node) {

@@ -1,6 +1,7 @@
 package org.consulkv.cli.demo;
 
 import java.util.List;
+import java.util.Locale;
 import org.consulkv.cli.client.ClientError;
 import org.consulkv.cli.client.PercentEncoding;
 import org.consulkv.cli.client.Response;
@@ -83,10 +84,13 @@ public final class DemoFault extends Command {
       }
     }
     return terminal.fail(
-        """
-        Error: no demo is running on port %d (%s).
-        Start "consul demo" in another terminal, or give the -port-offset with which it runs.\
-        """
-            .formatted(topology.controlPort(), reason));
+        String.format(
+            Locale.ROOT,
+            """
+            Error: no demo is running on port %d (%s).
+            Start "consul demo" in another terminal, or give the -port-offset with which it runs.\
+            """,
+            topology.controlPort(),
+            reason));
   }
 }

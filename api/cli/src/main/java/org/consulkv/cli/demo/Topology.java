@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consulkv.cli.client.Client;
@@ -87,26 +88,35 @@ record Topology(int offset) {
             .mapToObj(n -> "\"" + HOST + ":" + (SERVER_GOSSIP + offset + n) + "\"")
             .collect(Collectors.joining(", "));
     String shared =
-        "-hcl=bind_addr = \"%s\" retry_join = [%s] retry_interval = \"1s\" ui_config { enabled = true }"
-            .formatted(HOST, joins);
+        String.format(
+            Locale.ROOT,
+            "-hcl=bind_addr = \"%s\" retry_join = [%s] retry_interval = \"1s\" ui_config { enabled"
+                + " = true }",
+            HOST,
+            joins);
     List<Node> nodes = new ArrayList<>();
     for (int n = 1; n <= 3; n++) {
       int shift = offset + n;
       String settings =
-          """
-          server = true bootstrap_expect = 3 kv_history { enabled = true }
-          ports { serf_lan = %d server = %d serf_wan = -1 dns = -1 }\
-          """
-              .formatted(SERVER_GOSSIP + shift, SERVER_RPC + shift);
+          String.format(
+              Locale.ROOT,
+              """
+              server = true bootstrap_expect = 3 kv_history { enabled = true }
+              ports { serf_lan = %d server = %d serf_wan = -1 dns = -1 }\
+              """,
+              SERVER_GOSSIP + shift,
+              SERVER_RPC + shift);
       nodes.add(
           agent("server-" + n, Role.SERVER, SERVER_HTTP + shift, directory, shared, settings));
     }
-    String ports = "ports { serf_lan = %d dns = %d }".formatted(GOSSIP + offset, dnsPort());
+    String ports =
+        String.format(Locale.ROOT, "ports { serf_lan = %d dns = %d }", GOSSIP + offset, dnsPort());
     nodes.add(agent("client", Role.CLIENT, httpPort(), directory, shared, ports));
     for (int n = 1; n <= 3; n++) {
       int port = WEB + offset + n;
       String command = "demo serve -http-addr=%s:%d -id=web-%d -port=%d";
-      List<String> arguments = List.of(command.formatted(HOST, httpPort(), n, port).split(" "));
+      List<String> arguments =
+          List.of(String.format(Locale.ROOT, command, HOST, httpPort(), n, port).split(" "));
       nodes.add(new Node("web-" + n, Role.WEB, port, arguments));
     }
     return nodes;
@@ -147,11 +157,17 @@ record Topology(int offset) {
       }
     } catch (IOException e) {
       throw new CommandError(
-          """
-          Error: cannot bind %s:%d: %s. The demo needs this port for %s.
-          Stop the program that uses it, or move all ports: consul demo -port-offset=%d\
-          """
-              .formatted(HOST, port, e.getMessage(), purpose, (offset + 1000) % 50_000));
+          String.format(
+              Locale.ROOT,
+              """
+              Error: cannot bind %s:%d: %s. The demo needs this port for %s.
+              Stop the program that uses it, or move all ports: consul demo -port-offset=%d\
+              """,
+              HOST,
+              port,
+              e.getMessage(),
+              purpose,
+              (offset + 1000) % 50_000));
     }
   }
 }
