@@ -41,7 +41,9 @@ async function requireUnchanged(shown) {
   /** @param {Intention} [it] */
   const content = (it) => JSON.stringify(it && [it.ID, it.Action, it.Description, it.Permissions, it.Meta]);
   if (content(await read(shown)) !== content(shown)) {
-    throw new Error("Someone has changed or deleted this intention in the meantime. Close the dialog to see the change.");
+    throw new Error(
+      "Someone has changed or deleted this intention in the meantime. Close the dialog to see the change.",
+    );
   }
 }
 

@@ -170,9 +170,7 @@ export default class KeyPage extends View {
 
   #conflict() {
     return html`<div class="notice warning" role="alert">
-      <strong
-        >Someone else ${this.#storedText === null ? "deleted" : "changed"} this key while you were editing</strong
-      >
+      <strong>Someone else ${this.#storedText === null ? "deleted" : "changed"} this key while you were editing</strong>
       <p>Your text is still in the editor and is not saved. These are their changes:</p>
       ${diff(this.#draft?.base ?? null, this.#storedText)}
       <div class="row">
@@ -287,7 +285,9 @@ customElements.define("key-page", KeyPage);
 
 /** @param {Stored} stored */
 function lineEndWarning({ hasCrLf }) {
-  return html`<p class="notice warning">Saving changes all line endings of this value to ${hasCrLf ? "CRLF" : "LF"}.</p>`;
+  return html`<p class="notice warning">
+    Saving changes all line endings of this value to ${hasCrLf ? "CRLF" : "LF"}.
+  </p>`;
 }
 
 /**
