@@ -37,6 +37,12 @@
   </properties>
 
   <dependencies>
+    <!-- For the static analysis of the runner in tests/faults. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.googlejavaformat</groupId>
       <artifactId>google-java-format</artifactId>

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +99,7 @@ public final class Demo extends Command {
   }
 
   static HttpServer listen(int port) throws IOException {
-    return HttpServer.create(new InetSocketAddress(Topology.HOST, port), 0);
+    return HttpServer.create(Topology.address(port), 0);
   }
 
   /// Handles `PUT /kill/NAME` and `PUT /restart/NAME`. Browsers do not let other sites send a PUT.

@@ -2,6 +2,7 @@ package org.consulkv.cli.demo;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -75,6 +76,10 @@ record Topology(int offset) {
     return offset == 0 ? "" : " -port-offset=" + offset;
   }
 
+  static InetSocketAddress address(int port) {
+    return new InetSocketAddress(InetAddress.ofLiteral(HOST), port);
+  }
+
   /// Returns a client that ignores the user's `CONSUL_HTTP_ADDR` and token, which are meant for
   /// another cluster.
   static Client clientOf(int port) {
@@ -114,9 +119,16 @@ record Topology(int offset) {
     nodes.add(agent("client", Role.CLIENT, httpPort(), directory, shared, ports));
     for (int n = 1; n <= 3; n++) {
       int port = WEB + offset + n;
-      String command = "demo serve -http-addr=%s:%d -id=web-%d -port=%d";
       List<String> arguments =
-          List.of(String.format(Locale.ROOT, command, HOST, httpPort(), n, port).split(" "));
+          List.of(
+              String.format(
+                      Locale.ROOT,
+                      "demo serve -http-addr=%s:%d -id=web-%d -port=%d",
+                      HOST,
+                      httpPort(),
+                      n,
+                      port)
+                  .split(" "));
       nodes.add(new Node("web-" + n, Role.WEB, port, arguments));
     }
     return nodes;
@@ -148,7 +160,7 @@ record Topology(int offset) {
   }
 
   private void requireFree(int port, boolean alsoUdp, String purpose) {
-    var address = new InetSocketAddress(HOST, port);
+    var address = address(port);
     try (var tcp = new ServerSocket();
         var udp = new DatagramSocket(null)) {
       tcp.bind(address);

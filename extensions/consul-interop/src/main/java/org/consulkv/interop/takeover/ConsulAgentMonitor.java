@@ -195,7 +195,7 @@ public final class ConsulAgentMonitor implements AutoCloseable {
           .addKeyValue("agents", stranded)
           .addKeyValue("request", ModeController.SERVE_REQUEST)
           .log(
-              "Consul client agents have no server, because this one is in standby; if there are no"
+              "this server is in standby, so Consul client agents have no server; if there are no"
                   + " Consul servers to take the data from, send this request");
     }
     known = found;
