@@ -1,5 +1,6 @@
 package org.consulkv.cli.demo;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.consulkv.cli.client.ClientError;
@@ -14,6 +15,9 @@ import org.consulkv.cli.flag.Flag;
 
 /// `consul demo kill` and `consul demo restart`, which the running [Demo] carries out.
 public final class DemoFault extends Command {
+  /// Longer than the slowest restart, so it only ends the wait for a port that never responds.
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
   private static final String NAMES =
       "NAME is leader, server-1 to server-3, client, or web-1 to web-3.";
 
@@ -68,7 +72,11 @@ public final class DemoFault extends Command {
     String path = "/" + verb + "/" + PercentEncoding.segment(arguments.getFirst());
     String reason = "another program answers there";
     try (Response response =
-        Topology.clientOf(topology.controlPort()).put(path).toOtherServer().send()) {
+        Topology.clientOf(topology.controlPort())
+            .withTimeout(TIMEOUT)
+            .put(path)
+            .toOtherServer()
+            .send()) {
       if (!response.header(Demo.MARKER).isEmpty()) {
         String report = response.text().strip();
         if (response.status() != 200) {
