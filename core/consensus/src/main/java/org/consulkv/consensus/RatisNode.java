@@ -117,6 +117,7 @@ final class RatisNode<R> implements EarlyElection.Voter {
       server.start();
       return new RatisNode<>(config, server, machine, rpc.lastContact());
     } catch (IOException | RuntimeException e) {
+      machine.prepareClose();
       server.close();
       Throwable cause = AsyncErrors.cause(e);
       throw new IOException("cannot start the log in " + config.directory(), cause);
@@ -368,6 +369,7 @@ final class RatisNode<R> implements EarlyElection.Voter {
 
   /// Takes up to a second: Ratis' idle log writer checks only that often whether it should end.
   void close() throws IOException {
+    machine.prepareClose();
     server.close();
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
@@ -23,12 +24,22 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Adapts a [Replica] to the state machine interface of Ratis, for the lifetime of one Ratis
 /// server.
 ///
+/// After an exception on its apply thread, Ratis closes the server from that thread. But if another
+/// thread is closing it already, the apply thread spins and the other waits for it, both for ever.
+/// So only the first of the two ends the server: after an exception, [#prepareClose] waits until
+/// Ratis has closed it; after [#prepareClose], Ratis sees no exception, and the remaining entries
+/// are skipped.
+///
 /// Threading: Ratis applies entries on one thread; events come from any of its threads.
 final class RatisStateMachine<R> extends BaseStateMachine {
+  private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
+
   private static final CompletableFuture<Message> NO_REPLY =
       CompletableFuture.completedFuture(Message.EMPTY);
 
@@ -38,10 +49,22 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   private final LogRetention retention;
   private final Events events;
   private final InFlightBatches<R> inFlight = new InFlightBatches<>();
-  private volatile boolean closed;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.RUNNING);
   private volatile boolean writeFailed;
   private volatile @Nullable Described described;
   private volatile long fetchedIndex = RaftLog.INVALID_LOG_INDEX;
+
+  private enum Phase {
+    RUNNING,
+    FAILED,
+    CLOSING,
+    FAILED_WHILE_CLOSING
+  }
+
+  private interface Step<E extends Exception> {
+    void run() throws E;
+  }
 
   private record Described(SnapshotFiles.Snapshot snapshot, SnapshotInfo info) {}
 
@@ -99,7 +122,32 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   /// Whether no further entry is applied: all committed ones are, or applying failed.
   boolean isClosed() {
-    return closed;
+    return closed.isDone();
+  }
+
+  /// Must precede every call that closes the server. It may be repeated.
+  void prepareClose() {
+    if (phase.compareAndExchange(Phase.RUNNING, Phase.CLOSING) == Phase.FAILED) {
+      closed.join();
+    }
+  }
+
+  /// Runs a step of the apply thread, and returns false if it was skipped or failed while closing.
+  private <E extends Exception> boolean advance(Step<E> step) throws E {
+    if (phase.get() == Phase.FAILED_WHILE_CLOSING) {
+      return false;
+    }
+    try {
+      step.run();
+      return true;
+    } catch (Throwable failure) {
+      if (phase.compareAndSet(Phase.RUNNING, Phase.FAILED)) {
+        throw failure;
+      }
+      phase.set(Phase.FAILED_WHILE_CLOSING);
+      LOG.error("failed to apply the log while closing it", failure);
+      return false;
+    }
   }
 
   /// Whether an entry could not be written. It is true before the future of that entry fails.
@@ -137,14 +185,18 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-    LogEntryProto entry = transaction.getLogEntry();
+    return advance(() -> apply(transaction.getLogEntry()))
+        ? NO_REPLY
+        : CompletableFuture.failedFuture(new IOException("the log is closed"));
+  }
+
+  private void apply(LogEntryProto entry) {
     fetchedIndex = entry.getIndex();
     replica.apply(
         TermIndex.valueOf(entry),
         inFlight.ofEntry(entry.getStateMachineLogEntry()),
         () ->
             EntryCodec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
-    return NO_REPLY;
   }
 
   /// Ratis has no event for the end of a sync. But it calls this before each one, and with
@@ -183,8 +235,9 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     fetchedIndex = index;
-    replica.skip(TermIndex.valueOf(term, index));
-    events.configurationApplied(); // the only kind of entry without commands
+    if (advance(() -> replica.skip(TermIndex.valueOf(term, index)))) {
+      events.configurationApplied(); // the only kind of entry without commands
+    }
   }
 
   @Override
@@ -228,7 +281,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
   /// Replaces the state by the snapshot that the leader sent.
   @Override
   public void reinitialize() throws IOException {
-    replica.restore(snapshots.newestFirst().getFirst());
+    boolean _ = advance(() -> replica.restore(snapshots.newestFirst().getFirst()));
     getLifeCycle().startAndTransition(() -> {});
   }
 
@@ -250,7 +303,7 @@ final class RatisStateMachine<R> extends BaseStateMachine {
 
   @Override
   public void close() {
-    closed = true;
+    closed.complete(null);
     events.closed();
   }
 

@@ -395,7 +395,7 @@ final class RatisSupervisor<R> {
   }
 
   private void restart() {
-    if (closed) {
+    if (closed || restartPrevented) {
       return;
     }
     try {

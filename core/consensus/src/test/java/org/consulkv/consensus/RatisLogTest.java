@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -16,6 +18,7 @@ import org.consulkv.ports.Invariant;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.ports.LogStatus;
 import org.consulkv.ports.LogStatus.Peer;
+import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.machine.FreePort;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +123,32 @@ class RatisLogTest {
     assertThat(RestartableLog.reasonOf(server.propose("b"))).isEqualTo(Reason.UNKNOWN);
     assertThat(server.fatal().get(20, SECONDS)).isInstanceOf(Invariant.Broken.class);
     assertThat(RestartableLog.reasonOf(server.propose("c"))).isEqualTo(Reason.NO_LEADER);
+  }
+
+  @Test
+  void finishesClosingIfApplyingFailsMeanwhile() throws Exception {
+    var closing = new CompletableFuture<CompletableFuture<Void>>();
+    server
+        .stateMachine()
+        .beforeApply(() -> {
+          closing.complete(CompletableFuture.runAsync(server::close, Thread.ofPlatform()::start));
+          Await.until(
+              Duration.ofMinutes(1), RatisLogTest::waitsForApplyThread, () -> "Ratis is closing");
+          Invariant.check(false, "broken");
+        });
+
+    var outcome = server.propose("a");
+
+    closing.get(20, SECONDS).get(20, SECONDS);
+    assertThat(server.fatal().get(20, SECONDS)).isInstanceOf(Invariant.Broken.class);
+    assertThat(RestartableLog.reasonOf(outcome)).isEqualTo(Reason.UNKNOWN);
+    assertThat(server.open().stateMachine().commands()).containsExactly("a");
+  }
+
+  private static boolean waitsForApplyThread() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
   }
 
   @Test
