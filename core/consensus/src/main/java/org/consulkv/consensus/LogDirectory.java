@@ -3,15 +3,14 @@ package org.consulkv.consensus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.ports.LogStatus.Peer;
 import org.consulkv.ports.SystemClock;
 import org.jspecify.annotations.Nullable;
@@ -274,7 +273,7 @@ final class LogDirectory {
     if (isReplaced()) {
       DurableFiles.moveDirectory(replacement, group);
     } else if (Files.exists(group)) {
-      deleteTree(replacement);
+      FileTrees.delete(replacement);
     }
   }
 
@@ -307,18 +306,5 @@ final class LogDirectory {
   boolean isSoleVoter() throws IOException {
     List<String> stored = RatisPeers.storedVoters(current);
     return stored.isEmpty() ? config.startsAsSoleVoter() : stored.equals(List.of(config.id()));
-  }
-
-  static void deleteTree(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    List<Path> contents;
-    try (Stream<Path> files = Files.walk(folder)) {
-      contents = files.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : contents) {
-      Files.deleteIfExists(file);
-    }
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.ports.Clock;
 
 /// The directory `damaged`, with one folder for each repair. The latest has the damaged files for
@@ -49,11 +50,11 @@ final class Quarantine {
       if (isRecent(folder)) {
         try (Stream<Path> files = Files.list(folder)) {
           for (Path file : files.toList()) {
-            LogDirectory.deleteTree(file);
+            FileTrees.delete(file);
           }
         }
       } else {
-        LogDirectory.deleteTree(folder);
+        FileTrees.delete(folder);
       }
     }
   }
@@ -62,7 +63,7 @@ final class Quarantine {
   synchronized void expire() throws IOException {
     for (Path folder : folders()) {
       if (!isRecent(folder)) {
-        LogDirectory.deleteTree(folder);
+        FileTrees.delete(folder);
       }
     }
   }

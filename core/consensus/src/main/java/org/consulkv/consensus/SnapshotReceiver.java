@@ -17,6 +17,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.consulkv.base.file.DurableFiles;
+import org.consulkv.base.file.FileTrees;
 import org.jspecify.annotations.Nullable;
 
 /// Makes snapshots from the leader durable before the log drops the entries that they cover.
@@ -173,16 +174,16 @@ final class SnapshotReceiver implements StateMachineStorage {
       if (fresh) {
         metadata.deleteMembers();
       }
-      LogDirectory.deleteTree(incoming);
+      FileTrees.delete(incoming);
     }
-    LogDirectory.deleteTree(replaced);
+    FileTrees.delete(replaced);
   }
 
   /// Deletes parts of other snapshots, whose transfer was aborted: only one is received at a time.
   private void deleteAbandoned(Path current) throws IOException {
     try (Stream<Path> folders = Files.list(incoming)) {
       for (Path folder : folders.filter(folder -> !folder.equals(current)).toList()) {
-        LogDirectory.deleteTree(folder);
+        FileTrees.delete(folder);
       }
     }
   }

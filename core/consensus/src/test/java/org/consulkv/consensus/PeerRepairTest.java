@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.ports.ServerCondition.Cause;
 import org.consulkv.ports.rpc.RpcClient;
@@ -158,7 +159,7 @@ class PeerRepairTest {
     Damage.flip(a, "first");
     servers.restart(a);
     Await.until(() -> condition(a).detail().contains("5 times within a day"));
-    LogDirectory.deleteTree(quarantine(a));
+    FileTrees.delete(quarantine(a));
     awaitEverywhere("first", "second");
   }
 

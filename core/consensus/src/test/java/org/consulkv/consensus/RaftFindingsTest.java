@@ -26,6 +26,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.consulkv.base.binary.Bytes;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.consensus.ScriptedGroup.Server;
 import org.consulkv.ports.LogException.Reason;
 import org.consulkv.testkit.machine.Await;
@@ -319,7 +320,7 @@ class RaftFindingsTest {
     server.commit("b");
     follower.awaitCommands("kept", "a", "b");
     follower.log.close();
-    LogDirectory.deleteTree(files);
+    FileTrees.delete(files);
     if (returnsWithDivergingEntries) {
       Files.move(backup, files);
     }

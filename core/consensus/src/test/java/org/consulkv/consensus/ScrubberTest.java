@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.ports.ServerCondition;
 import org.consulkv.testkit.machine.Await;
 import org.consulkv.testkit.tier.ProcessTier;
@@ -28,7 +29,7 @@ class ScrubberTest {
       scrub(server);
       Damage.flipSnapshot(server);
       scrub(server);
-      LogDirectory.deleteTree(server.snapshots());
+      FileTrees.delete(server.snapshots());
       scrub(server);
       assertThat(server.reopen().stateMachine().commands()).containsExactly("first", "second");
     }

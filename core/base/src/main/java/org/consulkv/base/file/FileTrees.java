@@ -11,8 +11,11 @@ import java.util.stream.Stream;
 public final class FileTrees {
   private FileTrees() {}
 
-  /// Deletes the tree without syncing, so parts of it can return after a power failure.
+  /// Deletes the tree if it exists. It does not sync, so parts can return after a power failure.
   public static void delete(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
     for (Path file : deepestFirst(directory)) {
       Files.deleteIfExists(file);
     }

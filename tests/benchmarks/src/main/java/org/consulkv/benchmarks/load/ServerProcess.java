@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.base.file.FileTrees;
 import org.consulkv.testkit.machine.FreePort;
 import org.jspecify.annotations.Nullable;
 
@@ -464,11 +465,7 @@ final class ServerProcess implements AutoCloseable {
   @Override
   public void close() throws IOException {
     kill();
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
-        Files.delete(file);
-      }
-    }
+    FileTrees.delete(folder);
   }
 
   static int freePort() throws IOException {
