@@ -65,7 +65,8 @@ class RouteBoundsTest {
           "node_prefix:write service_prefix:write",
           "operator:write service_prefix:write",
           "operator:write key_prefix:write",
-          "key_prefix:write node_prefix:write service_prefix:read");
+          "key_prefix:write node_prefix:write service_prefix:read",
+          "agent_prefix:read operator:read node_prefix:read service_prefix:read");
 
   private static final List<String> SELECTORS =
       List.of("Key", "Node", "Node.Node", "Service", "Service.Service", "Name", "SourceName");
