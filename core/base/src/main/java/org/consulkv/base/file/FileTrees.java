@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 public final class FileTrees {
   private FileTrees() {}
 
-  /// Deletes the tree if it exists. It does not sync, so parts can return after a power failure.
+  /// Deletes the tree without syncing, so parts of it can return after a power failure. Does
+  /// nothing if the path is missing or is a dangling link.
   public static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
