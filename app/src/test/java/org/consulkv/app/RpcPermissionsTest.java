@@ -111,6 +111,12 @@ class RpcPermissionsTest {
             """
                 .formatted(folder, GOSSIP_KEY));
     assertThat(secured.agent.put("/v1/kv/beating?check-ttl=1h&token=root", "")).startsWith("200");
+    String failing =
+        """
+        {"Node": "n", "SkipNodeUpdate": true, "Service": {"Service": "failing"},
+         "Check": {"Name": "failing", "ServiceID": "failing"}}
+        """;
+    assertThat(secured.agent.put("/v1/catalog/register?token=root", failing)).startsWith("200");
     Await.until(() -> send("api", http(SecuredServer.MANAGEMENT)).contains("protected"));
   }
 

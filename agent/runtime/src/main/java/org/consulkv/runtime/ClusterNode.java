@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.consulkv.config.AgentConfig;
 import org.consulkv.config.security.AclConfig;
@@ -299,6 +300,7 @@ record ClusterNode(
       ClusterMembership cluster,
       Supplier<List<MonitoredCertificate>> certificates,
       List<Extension> extensions,
+      IntSupplier refusedRegistrations,
       Clock clock) {
     var diagnostics =
         new DiagnosticsCollector(
@@ -311,7 +313,8 @@ record ClusterNode(
                     .orElse(ForeignMembers.NONE),
             new ServerLinks(cluster, servers, rpc, clock),
             new TokenProbe(tokens, () -> newTokenSource(config.get().acl())),
-            new CertificateProbe(tls()::certificateExpiry, certificates));
+            new CertificateProbe(tls()::certificateExpiry, certificates),
+            refusedRegistrations);
     diagnostics.addTo(rpcMethods.behind(RequestGate.opened())); // also while the server starts
     return diagnostics;
   }

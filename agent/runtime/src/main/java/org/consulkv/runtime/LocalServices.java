@@ -16,6 +16,7 @@ import org.consulkv.limits.memory.Account;
 import org.consulkv.limits.memory.HeapShare;
 import org.consulkv.membership.coordinate.CoordinateReporter;
 import org.consulkv.membership.pool.ClusterMembership;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.registry.keycheck.FormerNames;
 import org.consulkv.registry.keycheck.KeyCheckRunner;
 import org.consulkv.registry.keycheck.NodeKeyChecks;
@@ -105,6 +106,7 @@ final class LocalServices implements AutoCloseable {
             node.tokens()::agent,
             metric -> metrics.counter(metric).add(1));
     var ownChecks = new NodeKeyChecks(operations, writer, name, node.tokens()::agent);
+    Backoff backoff = SyncIntervals.DEFAULT.backoff(cluster::size, dependencies.randomSource());
     DeferredOutputs deferrals =
         new DeferredOutputs(
             dependencies.timers(), dependencies.randomSource(), config.checks().updateInterval());
@@ -123,8 +125,7 @@ final class LocalServices implements AutoCloseable {
                 dependencies.randomSource(),
                 new LocalAliasSource(
                     state,
-                    CatalogCheckSource.of(
-                        operations, dependencies.timers(), dependencies.randomSource()),
+                    CatalogCheckSource.of(operations, dependencies.timers(), backoff),
                     Optional.of(node.tokenSource()).filter(_ -> config.acl().enabled()),
                     node.tokens()::agent,
                     dependencies.timers()),
@@ -175,7 +176,8 @@ final class LocalServices implements AutoCloseable {
             config.checks().updateInterval(),
             new Account(HeapShare.KEY_CHECKS::bytes),
             dependencies.timers(),
-            dependencies.randomSource());
+            dependencies.randomSource(),
+            backoff);
     rollback.add(keyChecks::close);
     afterStart(node, dependencies, virtual).execute(keyChecks::start);
     var serverChecks =
@@ -187,7 +189,8 @@ final class LocalServices implements AutoCloseable {
                 config.checks().updateInterval(),
                 new Account(HeapShare.SERVER_CHECKS::bytes),
                 dependencies.timers(),
-                dependencies.randomSource()));
+                dependencies.randomSource(),
+                backoff));
     rollback.add(serverChecks::close);
     node.server().ifPresent(server -> serverChecks.start(server.serverProbes(), ownChecks));
     var formerNames =
@@ -211,6 +214,7 @@ final class LocalServices implements AutoCloseable {
             catalog::awaitEntryChange,
             dependencies.timers(),
             dependencies.randomSource(),
+            backoff,
             antiEntropy::syncAll),
         defaultsWatch,
         keyChecks,

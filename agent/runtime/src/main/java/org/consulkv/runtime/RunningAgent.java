@@ -127,7 +127,12 @@ public final class RunningAgent implements Agent {
 
     diagnostics =
         node.startDiagnostics(
-            this::config, cluster, this::certificates, this.extensions, dependencies.clock());
+            this::config,
+            cluster,
+            this::certificates,
+            this.extensions,
+            local.state()::refusedCount,
+            dependencies.clock());
     load = node.startLoad(cluster, dependencies.clock());
     views =
         Views.start(config, dependencies, node.operations(), cluster::size, local.state(), metrics);

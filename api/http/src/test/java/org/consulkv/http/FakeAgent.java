@@ -287,7 +287,8 @@ final class FakeAgent implements Agent {
             "",
             List.of(),
             "",
-            List.of());
+            List.of(),
+            0);
     return new Diagnostics() {
       @Override
       public String loading() {

@@ -304,6 +304,9 @@ class DoctorTest {
         new Case(
             "warning agent-token s2: its token does not exist",
             t -> t.server(1).put("AgentToken", "unknown")),
+        new Case(
+            "warning registration-refused c: refused services and checks: 2",
+            t -> t.own.put("RefusedRegistrations", new JsonNumber("2"))),
         new Case("warning dns-token c: it has no token with", t -> t.own.put("DNSToken", "denied")),
         new Case("warning members-failed web at a", t -> t.members.add(member("web", 4))),
         new Case(

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.consulkv.base.time.Durations;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -20,8 +19,6 @@ final class AssignmentWatch implements AutoCloseable {
 
   /// Follows a change, for each of its pages. It combines the changes that follow.
   private static final Duration PAUSE = Duration.ofMillis(200);
-
-  private static final Backoff BACKOFF = Backoff.doubling(PAUSE, Duration.ofSeconds(10));
 
   /// A digest that is answered at once.
   private static final long UNKNOWN = -1;
@@ -52,15 +49,12 @@ final class AssignmentWatch implements AutoCloseable {
     void restored();
   }
 
-  AssignmentWatch(
-      KeyCheckClient client, Timers timers, RandomSource randomSource, Listener listener) {
+  AssignmentWatch(KeyCheckClient client, Timers timers, Backoff backoff, Listener listener) {
     this.client = client;
 
     this.listener = listener;
     // No warning after a failure: anti-entropy already logs one when no server can be reached.
-    task =
-        WatchLoop.of(
-            "key_check_watch", timers, BACKOFF.jittered(randomSource), this::query, this::received);
+    task = WatchLoop.of("key_check_watch", timers, backoff, this::query, this::received);
   }
 
   void start() {

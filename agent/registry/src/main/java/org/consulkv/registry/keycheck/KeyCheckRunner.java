@@ -17,6 +17,7 @@ import org.consulkv.limits.caller.CallerId;
 import org.consulkv.limits.memory.Account;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.registry.local.DeferredOutputs;
 import org.consulkv.server.keyvalue.keycheck.Assignment;
 import org.consulkv.server.keyvalue.keycheck.KeyCheckOperations;
@@ -77,6 +78,7 @@ public final class KeyCheckRunner implements AutoCloseable {
   /// @param newRunners creates runners that only this object uses
   /// @param updateInterval `check_update_interval`
   /// @param memory only for the checks of this object; those that do not fit are critical
+  /// @param backoff the pauses after failures to get the assigned checks
   public KeyCheckRunner(
       String node,
       KeyCheckClient client,
@@ -84,14 +86,15 @@ public final class KeyCheckRunner implements AutoCloseable {
       Duration updateInterval,
       Account memory,
       Timers timers,
-      RandomSource randomSource) {
+      RandomSource randomSource,
+      Backoff backoff) {
     this.node = node;
     this.client = client;
     this.memory = memory;
     deferrals = new DeferredOutputs(timers, randomSource, updateInterval);
     results = new ResultQueue(client, timers, randomSource, deferrals);
     runners = newRunners.apply(new Listener());
-    watch = new AssignmentWatch(client, timers, randomSource, new Assignments());
+    watch = new AssignmentWatch(client, timers, backoff, new Assignments());
   }
 
   public void start() {

@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.checks.schedule.AliasSource.Aliased;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
@@ -27,9 +26,6 @@ import org.slf4j.LoggerFactory;
 final class CatalogAliasWatch {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
 
-  /// The mean pause after a failed query, and after one that the token did not permit.
-  static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
-
   private CatalogAliasWatch() {}
 
   /// @param query starts a blocking query after an index; cancelling its future ends it
@@ -37,13 +33,13 @@ final class CatalogAliasWatch {
       LongFunction<CompletableFuture<Indexed<Optional<List<Check>>>>> query,
       String node,
       Timers timers,
-      RandomSource randomSource,
+      Backoff backoff,
       Consumer<Optional<List<Aliased>>> changed) {
     PeriodicTask task =
         WatchLoop.of(
             "alias_watch",
             timers,
-            Backoff.fixed(RETRY_PAUSE).jittered(randomSource),
+            backoff,
             query,
             found -> {
               changed.accept(

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.schedule.AliasSource.AliasWatch;
 import org.consulkv.checks.schedule.AliasSource.Aliased;
-import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.server.discovery.catalog.AliasTarget;
@@ -27,14 +27,14 @@ public interface CatalogCheckSource {
       Probe.Alias target, Supplier<String> token, Consumer<Optional<List<Aliased>>> changed);
 
   /// Watches with repeated blocking queries.
-  static CatalogCheckSource of(Cluster cluster, Timers timers, RandomSource randomSource) {
+  static CatalogCheckSource of(Cluster cluster, Timers timers, Backoff backoff) {
     return (target, token, changed) -> {
       var read = new AliasTarget(target.node(), target.serviceId());
       return CatalogAliasWatch.start(
           index -> cluster.read(read, waiting(token, index)),
           target.node(),
           timers,
-          randomSource,
+          backoff,
           changed);
     };
   }

@@ -14,6 +14,7 @@ import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
+import org.jspecify.annotations.Nullable;
 
 /// Compares this agent's node, services and checks with those in the catalog.
 ///
@@ -26,6 +27,7 @@ final class CatalogDiff {
   private final Map<String, LocalService> services;
   private final Map<String, LocalCheck> checks;
   private final UnsyncedItems unsynced;
+  private final UnlistedFailures unlisted;
   private final DeferredOutputs deferrals;
 
   CatalogDiff(
@@ -33,7 +35,9 @@ final class CatalogDiff {
       Map<String, LocalService> services,
       Map<String, LocalCheck> checks,
       UnsyncedItems unsynced,
+      UnlistedFailures unlisted,
       DeferredOutputs deferrals) {
+    this.unlisted = unlisted;
     this.node = node;
     this.services = services;
     this.checks = checks;
@@ -46,6 +50,9 @@ final class CatalogDiff {
     mark(new OfNode(node.name()), catalog.node().filter(this::isSame).isPresent());
     Set<String> takenTags = services(catalog.services());
     checks(catalog.checks(), catalog.services());
+    // Every difference is due now. The rest are refused removals of what the catalog lacks.
+    unsynced.removeSuspended();
+    unlisted.removeSynced();
     return takenTags;
   }
 
@@ -74,8 +81,23 @@ final class CatalogDiff {
         takenTags.add(local.id());
       }
       mark(new OfService(local.id()), found != null && same(updated.service(), found));
+      compareLocations(updated.service(), found);
     }
     return takenTags;
+  }
+
+  /// An entry with another name may be that of another service, which the caller who registered
+  /// this one may not remove.
+  private void compareLocations(Service local, @Nullable Service remote) {
+    CatalogItem item = new OfService(local.id());
+    if (remote == null) {
+      unsynced.clearOutdated(item);
+    } else if (FoldedName.same(local.name(), remote.name())) {
+      unsynced.clearOutdated(item);
+      if (!local.address().equals(remote.address()) || local.port() != remote.port()) {
+        unsynced.markOutdated(item, remote.name());
+      }
+    }
   }
 
   private static boolean same(Service local, Service remote) {
@@ -102,7 +124,7 @@ final class CatalogDiff {
       Check found = byId.get(local.id());
       mark(
           new OfCheck(local.id()),
-          found != null && same(local.check(), found, deferrals.isPending(local.id())));
+          found != null && same(unlisted.published(local), found, deferrals.isPending(local.id())));
     }
   }
 

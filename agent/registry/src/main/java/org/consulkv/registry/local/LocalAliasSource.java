@@ -1,5 +1,6 @@
 package org.consulkv.registry.local;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /// Threading: thread-safe.
 public final class LocalAliasSource implements AliasSource {
   private static final Logger LOG = LoggerFactory.getLogger("agent");
+
+  /// The pause after a token was found not to permit reading a local target.
+  static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
 
   private final LocalState state;
   private final CatalogCheckSource catalog;
@@ -152,10 +156,7 @@ public final class LocalAliasSource implements AliasSource {
           isFinal
               ? Optional.<CompletableFuture<Void>>empty()
               : permissions.orElseThrow().refresh(token.get());
-      retry =
-          wasDenied || refresh.isEmpty()
-              ? timers.after(CatalogAliasWatch.RETRY_PAUSE, this::update)
-              : null;
+      retry = wasDenied || refresh.isEmpty() ? timers.after(RETRY_PAUSE, this::update) : null;
       if (refresh.isPresent()) {
         var _ =
             refresh

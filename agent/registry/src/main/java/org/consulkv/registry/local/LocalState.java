@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// The services and checks of this agent in memory, and which of them differ from the catalog. As
 /// there, ids are compared by their [FoldedName].
 ///
-/// Threading: guarded by its own lock, which is not held while listeners run. [#check] reads
-/// without it.
+/// Threading: guarded by its own lock, which is not held while listeners run. The methods that
+/// every heartbeat calls read without it.
 public final class LocalState implements CheckListener {
   private volatile Node node;
   private final Clock clock;
@@ -51,6 +51,23 @@ public final class LocalState implements CheckListener {
   private final Set<String> withResult = new TreeSet<>(FoldedName.ORDER);
 
   private final UnsyncedItems unsynced = new UnsyncedItems();
+  private final UnlistedFailures unlisted = new UnlistedFailures(this::checksOf, unsynced);
+
+  /// The token of each TTL check's last authorized heartbeat, as its caller sent it. It is never
+  /// saved, and is used only to write that check.
+  private final Map<String, String> heartbeatTokens = new ConcurrentSkipListMap<>(FoldedName.ORDER);
+
+  /// A check as it should be in the catalog.
+  ///
+  /// @param tokens those that may be tried, in this order
+  /// @param hasFailed whether it is critical for a reason, and not only for lack of a first result
+  public record CheckWrite(Check check, List<String> tokens, boolean hasFailed) {
+    /// Without the tokens, because the text may be logged.
+    @Override
+    public String toString() {
+      return "CheckWrite[" + check + "]";
+    }
+  }
 
   /// @param node this agent's node, as it should be in the catalog
   /// @param tokens with which the catalog is written
@@ -151,6 +168,9 @@ public final class LocalState implements CheckListener {
       }
       if (old != null && !old.service().name().equals(service.service().name())) {
         rename(service);
+        if (!FoldedName.same(old.service().name(), service.service().name())) {
+          unsynced.markOutdated(new OfService(service.id()), old.service().name());
+        }
       }
       newChecks.forEach(this::add);
     }
@@ -193,6 +213,8 @@ public final class LocalState implements CheckListener {
     LocalCheck check = old == null ? given : given.with(old.check().status(), old.check().output());
     checks.put(check.id(), check);
     if (old != null && !FoldedName.same(old.serviceId(), check.serviceId())) {
+      heartbeatTokens.remove(check.id());
+      boolean _ = unlisted.remove(check.id());
       removeFromService(old);
     }
     checksOf
@@ -227,7 +249,7 @@ public final class LocalState implements CheckListener {
         remove(check);
         unsynced.remove(new OfCheck(check)); // the catalog removes it with its service
       }
-      unsynced.addRemoved(new OfService(id), service.service().name());
+      unsynced.addRemoved(new OfService(id), service.service().name(), plan().token(service));
     }
     changes.services(Set.of(id));
     changes.checksOf(id);
@@ -257,7 +279,9 @@ public final class LocalState implements CheckListener {
       withResult.remove(id);
       criticalSinceNanos.remove(id);
       deferrals.cancel(id);
-      unsynced.addRemoved(new OfCheck(id), ownerOf(check));
+      heartbeatTokens.remove(id);
+      boolean _ = unlisted.remove(id);
+      unsynced.addRemoved(new OfCheck(id), ownerOf(check), plan().token(check));
     }
   }
 
@@ -303,6 +327,9 @@ public final class LocalState implements CheckListener {
       checks.put(id, check);
       updateCriticalSince(check);
       serviceId = check.serviceId();
+      if (!sameStatus) {
+        boolean _ = unlisted.remove(id);
+      }
       // These outputs limit what a failure does, so the servers must know of them.
       boolean sameEffect =
           GraceOutput.matches(old.check().output()) == GraceOutput.matches(output)
@@ -404,7 +431,7 @@ public final class LocalState implements CheckListener {
   }
 
   private SyncPlan plan() {
-    return new SyncPlan(node, services, checks, unsynced, tokens);
+    return new SyncPlan(node, services, checks, unsynced, unlisted, tokens);
   }
 
   /// Records that a step is about to be sent.
@@ -425,9 +452,137 @@ public final class LocalState implements CheckListener {
     unsynced.markAllSent();
   }
 
-  /// Marks the items of a step as synced, after the catalog was changed.
-  public synchronized void markSynced(SyncStep step) {
-    unsynced.markSynced(step);
+  /// Records that the catalog has this version of an item.
+  public void markSynced(CatalogItem item, long version) {
+    boolean affectsOthers;
+    synchronized (this) {
+      unsynced.markSynced(item, version);
+      affectsOthers = item instanceof OfCheck && unlisted.remove(item.id());
+    }
+    if (affectsOthers) {
+      changes.unsynced();
+    }
+  }
+
+  /// Records that the servers have refused this version of an item. Rounds leave it out until it
+  /// changes, until the next comparison, or until [#retryRefused].
+  ///
+  /// @return whether its write before that was not refused
+  public synchronized boolean markRefused(CatalogItem item, long version) {
+    return unsynced.markRefused(item, version);
+  }
+
+  /// Lets the next round write the refused items again.
+  public synchronized void retryRefused() {
+    unsynced.resume();
+  }
+
+  /// The number of services and checks whose last write the servers have refused.
+  public synchronized int refusedCount() {
+    return unsynced.refusedCount();
+  }
+
+  /// Whether the servers have refused the last write of a check, with every token.
+  public boolean isRefused(String checkId) {
+    return unsynced.isRefused(new OfCheck(checkId));
+  }
+
+  /// Records the token of an authorized heartbeat. Call it before the status changes, so that the
+  /// write of that status can use it.
+  ///
+  /// @return whether the previous heartbeat had another one
+  public boolean heartbeatAuthorized(Check check, String token) {
+    if (token.equals(heartbeatTokens.get(check.id()))) {
+      return false;
+    }
+    synchronized (this) {
+      LocalCheck current = checks.get(check.id());
+      if (current == null
+          || current.definition() == null
+          || !current.definition().ttl().isPositive()
+          || !FoldedName.same(current.serviceId(), check.serviceId())) {
+        return false;
+      }
+      heartbeatTokens.put(check.id(), token);
+      return true;
+    }
+  }
+
+  /// Requests another write of a check now, if its last one was refused.
+  ///
+  /// @return whether it was
+  public boolean retryIfRefused(String checkId) {
+    synchronized (this) {
+      if (!checks.containsKey(checkId) || !isRefused(checkId)) {
+        return false;
+      }
+      unsynced.add(new OfCheck(checkId));
+    }
+    changes.unsynced();
+    return true;
+  }
+
+  /// Returns how to write a check by itself; empty if it was removed.
+  public synchronized Optional<CheckWrite> checkWrite(String id) {
+    return check(id)
+        .map(local -> {
+          Check published = unlisted.published(local);
+          Stream<String> ofHeartbeat =
+              Stream.ofNullable(heartbeatTokens.get(id)).map(it -> tokens.registration(it, false));
+          return new CheckWrite(
+              published,
+              Stream.concat(Stream.of(plan().token(local)), ofHeartbeat).distinct().toList(),
+              hasFailed(local) || !published.equals(local.check()));
+        });
+  }
+
+  /// A probe is critical until its first result, which says nothing about an instance that the
+  /// catalog lists from before a restart. A TTL check is critical because it lacks a heartbeat.
+  private boolean hasFailed(LocalCheck check) {
+    CheckDefinition definition = check.definition();
+    return check.check().status().equals(Check.CRITICAL)
+        && (definition == null || definition.ttl().isPositive() || withResult.contains(check.id()));
+  }
+
+  /// Records that the catalog lacks a failed check of a service; see [UnlistedFailures].
+  ///
+  /// @return the other checks of the service, as critical; empty if the check has not failed, or
+  ///   has only lost its presence, which must not end the sessions of other checks
+  public Optional<List<Check>> markUnlisted(String checkId) {
+    Optional<List<Check>> others;
+    synchronized (this) {
+      others =
+          check(checkId)
+              .filter(it -> hasFailed(it) && !PresenceOutput.matches(it.check().output()))
+              .map(unlisted::add);
+    }
+    changes.unsynced();
+    return others;
+  }
+
+  /// The token with which a removed item was written.
+  public synchronized Optional<String> removalToken(CatalogItem item) {
+    return unsynced.removalToken(item);
+  }
+
+  /// The name of a service's entry in the catalog, if that has a former name, address or port.
+  public synchronized Optional<String> outdatedName(String serviceId) {
+    return unsynced.outdatedName(new OfService(serviceId));
+  }
+
+  /// Records that the agent's token has taken an unsynced item out of discovery.
+  public synchronized void markWithdrawn(CatalogItem item) {
+    unsynced.markWithdrawn(item);
+  }
+
+  /// Whether [#markWithdrawn] was called since the item was last changed or compared.
+  public synchronized boolean isWithdrawn(CatalogItem item) {
+    return unsynced.isWithdrawn(item);
+  }
+
+  /// The secret of the agent's own token.
+  public String agentToken() {
+    return tokens.agent();
   }
 
   /// Compares the local state with the catalog and records the differences. If a service allows it,
@@ -444,7 +599,8 @@ public final class LocalState implements CheckListener {
     synchronized (this) {
       catalog.services().forEach(service -> unsynced.markSent(new OfService(service.id())));
       catalog.checks().forEach(check -> unsynced.markSent(new OfCheck(check.id())));
-      takenTags = new CatalogDiff(node, services, checks, unsynced, deferrals).with(catalog);
+      takenTags =
+          new CatalogDiff(node, services, checks, unsynced, unlisted, deferrals).with(catalog);
     }
     changes.services(takenTags);
     return !isOurs;

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.consulkv.checks.CheckSettings.Origin;
@@ -35,6 +36,7 @@ public final class SyncPlan {
   private final Map<String, LocalService> services;
   private final Map<String, LocalCheck> checks;
   private final UnsyncedItems unsynced;
+  private final UnlistedFailures unlisted;
   private final AgentTokens tokens;
   private final OfNode self;
   private final boolean withNode;
@@ -46,14 +48,16 @@ public final class SyncPlan {
       Map<String, LocalService> services,
       Map<String, LocalCheck> checks,
       UnsyncedItems unsynced,
+      UnlistedFailures unlisted,
       AgentTokens tokens) {
+    this.unlisted = unlisted;
     this.node = node;
     this.services = services;
     this.checks = checks;
     this.unsynced = unsynced;
     this.tokens = tokens;
     self = new OfNode(node.name());
-    withNode = unsynced.version(self) != null;
+    withNode = unsynced.isDue(self);
   }
 
   /// Leaves out checks that have to wait for the change of their service.
@@ -90,12 +94,13 @@ public final class SyncPlan {
   }
 
   /// Returns a change of only the node if other changes have other tokens, which need not permit
-  /// writing the node.
+  /// writing the node, or if it was refused, which another item of its change may have caused.
   List<SyncStep> nodeFirst() {
     String own = tokens.agent();
     if (withNode
-        && unsynced.items().stream()
-            .anyMatch(item -> !item.equals(self) && !own.equals(token(item)))) {
+        && (unsynced.isRefused(self)
+            || unsynced.items().stream()
+                .anyMatch(item -> !item.equals(self) && !own.equals(token(item))))) {
       register(Optional.empty(), Set.of(), own);
     }
     return steps;
@@ -115,7 +120,7 @@ public final class SyncPlan {
     };
   }
 
-  private String token(LocalService service) {
+  String token(LocalService service) {
     return tokens.registration(service.token(), service.origin() == Origin.LOCAL);
   }
 
@@ -160,7 +165,7 @@ public final class SyncPlan {
           && unsynced.version(item) != null
           && token.equals(token(check))) {
         items.add(item);
-        changed.add(check.check());
+        changed.add(unlisted.published(check));
       }
     }
     step(new Register(node, !withNode, service.map(LocalService::service), changed), items, token);
@@ -182,6 +187,11 @@ public final class SyncPlan {
   public record SyncStep(CatalogCommand command, Map<CatalogItem, Long> covers, String token) {
     public SyncStep {
       covers = Map.copyOf(covers);
+    }
+
+    /// The version of an item that the step covers.
+    public long version(CatalogItem item) {
+      return Objects.requireNonNull(covers.get(item));
     }
 
     /// Without the token, because the text may be logged.

@@ -1,24 +1,31 @@
 package org.consulkv.registry.local;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import org.consulkv.registry.local.SyncPlan.SyncStep;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The items that differ from the catalog: the node, changed services and checks, and removed ones.
 /// Each change of an item has a new version, so that the answer to an earlier change does not mark
 /// it as synced.
 ///
-/// Threading: guarded by its owner's lock.
+/// An item that the servers have refused stays here, but is _suspended_: rounds leave it out until
+/// it changes again, or [#resume] is called.
+///
+/// Threading: guarded by its owner's lock, except for [#isRefused].
 final class UnsyncedItems {
   private final Map<CatalogItem, Long> versions = new LinkedHashMap<>();
   private final Map<CatalogItem, String> owners = new HashMap<>();
+
+  /// The tokens with which removed items were written.
+  private final Map<CatalogItem, String> removalTokens = new HashMap<>();
+
   private long version;
 
   /// The new items that the catalog cannot have, because no step has been sent for them. Their
@@ -26,13 +33,27 @@ final class UnsyncedItems {
   /// of its own by registering and deregistering.
   private final Set<CatalogItem> unsent = new HashSet<>();
 
-  /// Adds an item that was changed locally.
+  /// The items whose last write was refused.
+  private final Set<CatalogItem> refused = ConcurrentHashMap.newKeySet();
+
+  private final Set<CatalogItem> suspended = new HashSet<>();
+
+  /// The services whose entry in the catalog has a former name, address or port, with the name of
+  /// that entry.
+  private final Map<CatalogItem, String> outdated = new HashMap<>();
+
+  /// The items that the agent's token has taken out of discovery since they last changed.
+  private final Set<CatalogItem> withdrawn = new HashSet<>();
+
+  /// Adds an item whose definition or token was changed locally.
   ///
   /// @param isNew whether it did not exist before
   void addChanged(CatalogItem item, boolean isNew) {
     if (isNew && !versions.containsKey(item)) {
       unsent.add(item);
     }
+    refused.remove(item);
+    removalTokens.remove(item);
     add(item);
   }
 
@@ -49,12 +70,14 @@ final class UnsyncedItems {
   /// Adds an item that was removed locally.
   ///
   /// @param owner the name of the service that it belonged to; empty for the node
-  void addRemoved(CatalogItem item, String owner) {
+  /// @param token with which it was written
+  void addRemoved(CatalogItem item, String owner, String token) {
     if (unsent.contains(item)) {
       remove(item);
     } else {
-      add(item);
+      addChanged(item, false);
       owners.put(item, owner);
+      removalTokens.put(item, token);
     }
   }
 
@@ -63,14 +86,25 @@ final class UnsyncedItems {
     return owners.getOrDefault(item, "");
   }
 
+  Optional<String> removalToken(CatalogItem item) {
+    return Optional.ofNullable(removalTokens.get(item));
+  }
+
   void add(CatalogItem item) {
     owners.remove(item);
+    suspended.remove(item);
+    withdrawn.remove(item);
     versions.put(item, ++version);
   }
 
   void remove(CatalogItem item) {
     unsent.remove(item);
     owners.remove(item);
+    removalTokens.remove(item);
+    refused.remove(item);
+    suspended.remove(item);
+    outdated.remove(item);
+    withdrawn.remove(item);
     versions.remove(item);
   }
 
@@ -78,15 +112,69 @@ final class UnsyncedItems {
     return versions.isEmpty();
   }
 
-  /// Removes the items that have not changed since the step was created.
-  void markSynced(SyncStep step) {
-    step.covers()
-        .forEach((item, synced) -> {
-          if (versions.remove(item, synced)) {
-            unsent.remove(item);
-            owners.remove(item);
-          }
-        });
+  /// Removes an item unless it has changed since the version that was written.
+  void markSynced(CatalogItem item, long written) {
+    refused.remove(item);
+    if (Objects.equals(versions.get(item), written)) {
+      remove(item);
+    }
+  }
+
+  /// Suspends an item unless it has changed since the version that was refused.
+  ///
+  /// @return whether its write before that was not refused
+  boolean markRefused(CatalogItem item, long attempted) {
+    Long current = versions.get(item);
+    if (current == null) {
+      return false;
+    }
+    if (current == attempted) {
+      suspended.add(item);
+    }
+    return refused.add(item);
+  }
+
+  boolean isRefused(CatalogItem item) {
+    return refused.contains(item);
+  }
+
+  /// The number of services and checks whose last write was refused.
+  int refusedCount() {
+    return (int) refused.stream().filter(item -> !(item instanceof CatalogItem.OfNode)).count();
+  }
+
+  /// Lets rounds write the suspended items again.
+  void resume() {
+    suspended.clear();
+  }
+
+  void removeSuspended() {
+    List.copyOf(suspended).forEach(this::remove);
+  }
+
+  /// @param name of the service's entry in the catalog
+  void markOutdated(CatalogItem service, String name) {
+    outdated.putIfAbsent(service, name);
+  }
+
+  void clearOutdated(CatalogItem service) {
+    outdated.remove(service);
+  }
+
+  /// The name of a service's outdated entry in the catalog, if it has one.
+  Optional<String> outdatedName(CatalogItem service) {
+    return Optional.ofNullable(outdated.get(service));
+  }
+
+  /// Has no effect on a synced item, because nothing would end it.
+  void markWithdrawn(CatalogItem item) {
+    if (versions.containsKey(item)) {
+      withdrawn.add(item);
+    }
+  }
+
+  boolean isWithdrawn(CatalogItem item) {
+    return withdrawn.contains(item);
   }
 
   @Nullable Long version(CatalogItem item) {
@@ -97,8 +185,13 @@ final class UnsyncedItems {
     return Objects.requireNonNull(versions.get(item));
   }
 
-  /// The items in the order of their first change.
+  /// Whether an item is unsynced and not suspended.
+  boolean isDue(CatalogItem item) {
+    return versions.containsKey(item) && !suspended.contains(item);
+  }
+
+  /// The items that are due, in the order of their first change.
   List<CatalogItem> items() {
-    return new ArrayList<>(versions.keySet());
+    return versions.keySet().stream().filter(item -> !suspended.contains(item)).toList();
   }
 }

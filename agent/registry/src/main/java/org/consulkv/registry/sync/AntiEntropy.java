@@ -12,13 +12,13 @@ import org.consulkv.ports.AsyncErrors;
 import org.consulkv.ports.RandomSource;
 import org.consulkv.ports.Timers;
 import org.consulkv.ports.Timers.Scheduled;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.registry.local.LocalChangeNotifier.Subscription;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.SyncPlan.SyncStep;
 import org.consulkv.server.discovery.catalog.CatalogView;
-import org.consulkv.server.engine.error.ApiException;
-import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +34,8 @@ import org.slf4j.LoggerFactory;
 /// - Idle: a local change starts a partial round. The timer or [#syncAll] starts a full one.
 /// - Running: requests are combined into one next round, which is full if any of them asks for
 ///   that.
-/// - Failed: local changes start no round, so that an outage does not cause a retry for each
-///   change. The retry timer, which [#serverDiscovered] resets to a short delay, or [#syncAll]
-///   starts a full round.
+/// - Failed: the next local change starts a full round, because the outage may be over. So do
+///   [#syncAll] and the retry timer, which [#serverDiscovered] resets to its shortest delay.
 ///
 /// Invariants:
 ///
@@ -51,9 +50,10 @@ import org.slf4j.LoggerFactory;
 /// So once local changes stop and the servers accept the writes, the next full round makes both
 /// sides equal, whatever happened before.
 ///
-/// Two errors do not fail a round, so that one token cannot delay the services of others. A write
-/// that ACLs deny counts as synced, until the next full round finds the difference again. The
-/// writes of a rate-limited token stay marked, and are skipped until its pause ends.
+/// Two errors do not fail a round, so that one token or one row cannot delay the others. The writes
+/// of a rate-limited token stay marked, and are skipped until its pause ends. A write that the
+/// servers refuse goes to [Fallbacks], and what remains of it is retried by a timer of its own. The
+/// first retry is a full round, because the cause may be an entry that the catalog has lost.
 ///
 /// Threading: thread-safe; its own lock guards the schedule. Rounds run on the executor and on the
 /// threads that complete the catalog's answers.
@@ -67,6 +67,9 @@ public final class AntiEntropy implements AutoCloseable {
   /// agent's name.
   private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(1);
 
+  /// An outage is logged at its start, and then after so many further rounds.
+  private static final int ROUNDS_PER_ERROR = 8;
+
   private final LocalState state;
   private final Catalog catalog;
   private final Timers timers;
@@ -74,10 +77,20 @@ public final class AntiEntropy implements AutoCloseable {
   private final Executor executor;
   private final IntSupplier clusterSize;
   private final SyncIntervals intervals;
+  private final Backoff backoff;
   private final SyncSchedule schedule = new SyncSchedule();
   private final Subscription subscription;
   private @Nullable Scheduled timer;
   private boolean closed;
+
+  /// The number of consecutive rounds that have failed.
+  private int failures;
+
+  /// Null unless a retry of refused items is scheduled.
+  private @Nullable Scheduled refusedTimer;
+
+  /// Whether an item was refused for the first time since the last of these retries.
+  private boolean hasNewRefusal;
 
   /// The tokens that have exceeded a rate limit. Rounds leave out their changes until the pause has
   /// ended.
@@ -99,6 +112,10 @@ public final class AntiEntropy implements AutoCloseable {
     ///
     /// @param token the secret of the ACL token that must permit it; empty for none
     CompletableFuture<Void> change(CatalogCommand command, String token);
+
+    /// Sets a check to critical, with the given output and the agent's own token. Fails with the
+    /// kind `NOT_FOUND` if the catalog lacks it.
+    CompletableFuture<Void> fail(Check check);
   }
 
   private AntiEntropy(
@@ -116,6 +133,7 @@ public final class AntiEntropy implements AutoCloseable {
     this.executor = executor;
     this.clusterSize = clusterSize;
     this.intervals = intervals;
+    backoff = intervals.backoff(clusterSize, randomSource);
     subscription = state.changes().ofUnsyncedItems(this::localStateChanged);
   }
 
@@ -140,7 +158,7 @@ public final class AntiEntropy implements AutoCloseable {
   /// Retries soon if the last round failed, because a server was discovered.
   public synchronized void serverDiscovered() {
     if (!closed && schedule.awaitsRetry()) {
-      schedule(intervals.untilServerSync(clusterSize.getAsInt(), randomSource));
+      schedule(backoff.pause(1));
     }
   }
 
@@ -186,7 +204,7 @@ public final class AntiEntropy implements AutoCloseable {
   private void runRound(boolean full) {
     if (!full) {
       AsyncErrors.whenDone(
-          AsyncErrors.attempt(this::syncChanges),
+          AsyncErrors.attempt(() -> syncChanges(false)),
           (_, failure) -> roundEnded(Optional.empty(), failure));
       return;
     }
@@ -194,7 +212,7 @@ public final class AntiEntropy implements AutoCloseable {
         AsyncErrors.attempt(catalog::view)
             .thenApply(state::compare)
             .thenCompose(takenOver ->
-                syncChanges().thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync())),
+                syncChanges(true).thenApply(_ -> takenOver ? AFTER_TAKEOVER : untilNextFullSync())),
         (next, failure) -> roundEnded(Optional.ofNullable(next), failure));
   }
 
@@ -202,31 +220,82 @@ public final class AntiEntropy implements AutoCloseable {
     return intervals.untilNextFullSync(clusterSize.getAsInt(), randomSource);
   }
 
-  private CompletableFuture<Void> syncChanges() {
+  private CompletableFuture<Void> syncChanges(boolean full) {
     synchronized (this) { // not within a round, whose steps depend on earlier ones
       if (pauseEnded) {
         pausedTokens.clear();
         pauseEnded = false;
       }
     }
-    return perform(state.firstSteps())
-        .thenCompose(_ -> perform(state.steps()))
-        .thenCompose(_ -> perform(state.steps())); // checks that waited for their services
+    var listener = new RoundListener(full);
+    return perform(state.firstSteps(), listener)
+        .thenCompose(_ -> perform(state.steps(), listener))
+        .thenCompose(_ -> perform(state.steps(), listener)) // items that were refused with the node
+        .thenCompose(_ -> perform(state.steps(), listener)); // checks that waited for services
   }
 
-  private CompletableFuture<Void> perform(List<SyncStep> steps) {
+  private CompletableFuture<Void> perform(List<SyncStep> steps, RoundListener listener) {
     List<SyncStep> due;
     synchronized (this) {
       due = steps.stream().filter(step -> !pausedTokens.contains(step.token())).toList();
     }
-    return SyncRound.perform(state, catalog, due, MAX_CONCURRENT_CHANGES, this::pause);
+    return SyncRound.perform(state, catalog, due, MAX_CONCURRENT_CHANGES, listener);
+  }
+
+  private final class RoundListener implements SyncRound.Listener {
+    private final boolean full;
+
+    RoundListener(boolean full) {
+      this.full = full;
+    }
+
+    @Override
+    public void limited(String token) {
+      pause(token);
+    }
+
+    /// Only full rounds repeat a warning.
+    @Override
+    public boolean refused(boolean isNew) {
+      if (isNew) {
+        newRefusal();
+      }
+      return isNew || full;
+    }
+  }
+
+  private synchronized void newRefusal() {
+    if (!hasNewRefusal && !closed) {
+      hasNewRefusal = true;
+      scheduleRefused(backoff.pause(2));
+    }
+  }
+
+  private void scheduleRefused(Duration pause) {
+    if (refusedTimer != null) {
+      refusedTimer.cancel();
+    }
+    refusedTimer = timers.after(pause, this::retryRefused);
+  }
+
+  private void retryRefused() {
+    boolean full;
+    synchronized (this) {
+      full = hasNewRefusal;
+      hasNewRefusal = false;
+      refusedTimer = null;
+    }
+    if (full) {
+      syncAll();
+    } else {
+      state.retryRefused();
+      localStateChanged();
+    }
   }
 
   private synchronized void pause(String token) {
     if (pausedTokens.isEmpty()) {
-      var _ =
-          timers.after(
-              intervals.untilRetry(true, clusterSize.getAsInt(), randomSource), this::endPause);
+      var _ = timers.after(backoff.pause(Integer.MAX_VALUE), this::endPause);
     }
     pausedTokens.add(token);
   }
@@ -242,14 +311,19 @@ public final class AntiEntropy implements AutoCloseable {
   private void roundEnded(Optional<Duration> nextFull, @Nullable Throwable failure) {
     SyncSchedule.Next next;
     List<CompletableFuture<Void>> ended;
+    int refused = state.refusedCount();
     synchronized (this) {
       if (closed) {
         return;
       }
       if (failure != null) {
-        Throwable cause = AsyncErrors.cause(failure);
-        LOG.atError().addKeyValue("error", cause.getMessage()).log("failed to sync remote state");
-        schedule(intervals.untilRetry(isLeaderless(cause), clusterSize.getAsInt(), randomSource));
+        failed(AsyncErrors.cause(failure));
+      } else {
+        failures = 0;
+        if (refused > 0 && refusedTimer == null) {
+          scheduleRefused(
+              intervals.untilRefusedRetry(refused, clusterSize.getAsInt(), randomSource));
+        }
       }
       nextFull.ifPresent(this::schedule);
       next = schedule.roundEnded(failure == null);
@@ -268,8 +342,12 @@ public final class AntiEntropy implements AutoCloseable {
     timer = timers.after(pause, this::syncAll);
   }
 
-  private static boolean isLeaderless(Throwable cause) {
-    return cause instanceof ApiException api && api.kind() == ErrorKind.NO_LEADER;
+  private void failed(Throwable cause) {
+    if (failures % ROUNDS_PER_ERROR == 0) {
+      LOG.atError().addKeyValue("error", cause.getMessage()).log("failed to sync remote state");
+    }
+    failures++;
+    schedule(backoff.pause(failures));
   }
 
   /// Stops syncing. Changes that were not written yet remain local.
@@ -279,6 +357,9 @@ public final class AntiEntropy implements AutoCloseable {
       closed = true;
       if (timer != null) {
         timer.cancel();
+      }
+      if (refusedTimer != null) {
+        refusedTimer.cancel();
       }
     }
     subscription.close();

@@ -10,6 +10,7 @@ import org.consulkv.ports.Timers.Scheduled;
 import org.consulkv.ports.loop.Backoff;
 import org.consulkv.ports.loop.PeriodicTask;
 import org.consulkv.ports.loop.WatchLoop;
+import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.jspecify.annotations.Nullable;
 
 /// Watches this agent's entry in the catalog and starts a full sync soon after it changed. The
@@ -43,13 +44,14 @@ public final class CatalogEntryWatch implements AutoCloseable {
       LongFunction<CompletableFuture<Long>> entry,
       Timers timers,
       RandomSource randomSource,
+      Backoff backoff,
       Runnable syncAll) {
     this.timers = timers;
     this.randomSource = randomSource;
     this.syncAll = syncAll;
     task =
-        WatchLoop.of(
-            "catalog_entry_watch", timers, Backoff.slow(randomSource), entry, this::received);
+        WatchLoop.of("catalog_entry_watch", timers, backoff, entry, this::received)
+            .onFailure((cause, _) -> failed(cause));
   }
 
   /// @param entry as [NodeCatalog#awaitEntryChange]
@@ -58,8 +60,9 @@ public final class CatalogEntryWatch implements AutoCloseable {
       LongFunction<CompletableFuture<Long>> entry,
       Timers timers,
       RandomSource randomSource,
+      Backoff backoff,
       Runnable syncAll) {
-    CatalogEntryWatch watch = new CatalogEntryWatch(entry, timers, randomSource, syncAll);
+    CatalogEntryWatch watch = new CatalogEntryWatch(entry, timers, randomSource, backoff, syncAll);
     watch.task.start();
     return watch;
   }
@@ -76,6 +79,13 @@ public final class CatalogEntryWatch implements AutoCloseable {
     }
     seenIndex = index;
     return new WatchLoop.Next(index, MIN_QUERY_INTERVAL);
+  }
+
+  /// The agent's token could not compare the catalog either, so the next answer starts a full sync.
+  private synchronized void failed(Throwable cause) {
+    if (PermissionDeniedException.isDenial(cause)) {
+      seenIndex = -1;
+    }
   }
 
   private void changed() {

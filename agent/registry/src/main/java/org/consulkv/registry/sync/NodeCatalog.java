@@ -23,6 +23,7 @@ import org.consulkv.routing.router.RemoteOperation;
 import org.consulkv.server.discovery.catalog.AgentPermissions;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.FailCheck;
 import org.consulkv.server.discovery.catalog.ProxyDefaultsRead;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.discovery.coordinate.CoordinateOperations;
@@ -32,6 +33,7 @@ import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.server.engine.permission.PermissionDeniedException;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.configentry.ConfigEntry;
 import org.consulkv.state.coordinate.NodeCoordinate;
 import org.consulkv.telemetry.metrics.CounterMetric;
@@ -56,6 +58,9 @@ public record NodeCatalog(
   /// The leader puts many coordinates into one command.
   private static final int MAX_COORDINATE_BYTES = 2_048;
 
+  /// The longest output of a [FailCheck], and the names.
+  private static final int MAX_FAILURE_BYTES = 32 * 1024;
+
   public static final List<RemoteOperation<?, ?>> OPERATIONS =
       List.of(
           RemoteOperation.read(CatalogCalls.VIEW)
@@ -70,6 +75,10 @@ public record NodeCatalog(
               .accepting(LogLimits.DEFAULT_COMMAND_BYTES, AgentPermissions.WRITE_ANY)
               .auditedAs(change ->
                   change.request() instanceof CatalogCommand.Register ? "register" : "deregister")
+              .shortResult(),
+          RemoteOperation.action(CatalogCalls.FAIL)
+              .accepting(MAX_FAILURE_BYTES)
+              .auditedAs(_ -> "report")
               .shortResult(),
           RemoteOperation.action(CatalogCalls.COORDINATE)
               .accepting(MAX_COORDINATE_BYTES)
@@ -122,6 +131,11 @@ public record NodeCatalog(
             count.accept(blocked(command));
           }
         });
+  }
+
+  @Override
+  public CompletableFuture<Void> fail(Check check) {
+    return writer.write(FailCheck.of(check), token.get());
   }
 
   private static CounterMetric blocked(CatalogCommand command) {

@@ -1,20 +1,23 @@
 package org.consulkv.registry.sync;
 
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import org.consulkv.base.time.Durations;
 import org.consulkv.ports.RandomSource;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.discovery.removal.OutageGrace;
 
 /// When to sync. As in Consul, a full sync runs once a minute, and less often in large clusters,
 /// which keeps the load of the servers constant.
 ///
 /// @param interval between full syncs, in a cluster of up to [#SMALL_CLUSTER] nodes
-/// @param retry after a failed round
-/// @param leaderRetry after a round that failed because there was no leader; also the limit for the
-///   first retry after a server was discovered, in a cluster of up to 1,000 nodes
-public record SyncIntervals(Duration interval, Duration retry, Duration leaderRetry) {
+/// @param retry the longest pause after a failure, in a cluster of up to 500 nodes
+public record SyncIntervals(Duration interval, Duration retry) {
   public static final SyncIntervals DEFAULT =
-      new SyncIntervals(Duration.ofSeconds(60), Duration.ofSeconds(15), Duration.ofSeconds(3));
+      new SyncIntervals(Duration.ofSeconds(60), Duration.ofSeconds(3));
+
+  /// Lets an agent with many refused items retry about 20 of them per second.
+  private static final Duration PER_REFUSED_ITEM = Duration.ofMillis(50);
 
   private static final int SMALL_CLUSTER = 128;
 
@@ -32,14 +35,25 @@ public record SyncIntervals(Duration interval, Duration retry, Duration leaderRe
     return scaled.plus(upTo(scaled, randomSource));
   }
 
-  Duration untilRetry(boolean leaderless, int nodes, RandomSource randomSource) {
-    Duration pause = leaderless ? leaderRetry : retry;
-    return pause.plus(spread(pause, nodes, randomSource));
+  /// Returns the pauses after failures, for every loop of an agent that carries the results of
+  /// checks. They are short in a small cluster, so that the catalog is correct a few seconds after
+  /// an outage, and spread in a large one, so that its agents do not overload a returning leader.
+  ///
+  /// @param nodes returns the size of the cluster
+  public Backoff backoff(IntSupplier nodes, RandomSource randomSource) {
+    Backoff least = Backoff.doubling(Durations.divide(retry, 8), Durations.divide(retry, 2));
+    return failures -> {
+      Duration pause = least.pause(failures);
+      return pause.plus(spread(pause, nodes.getAsInt(), randomSource));
+    };
   }
 
-  /// Spreads the agents' retries after a server was discovered.
-  Duration untilServerSync(int nodes, RandomSource randomSource) {
-    return spread(leaderRetry, nodes, randomSource);
+  /// Returns the time until refused items are written again. A missing permission may last for
+  /// months, and on all agents, so a large cluster spreads these retries further.
+  Duration untilRefusedRetry(int items, int nodes, RandomSource randomSource) {
+    return retry
+        .plus(Durations.multiply(PER_REFUSED_ITEM, items))
+        .plus(spread(Durations.divide(retry, 2), 4 * nodes, randomSource));
   }
 
   private static Duration spread(Duration minLimit, int nodes, RandomSource randomSource) {

@@ -1,62 +1,64 @@
 package org.consulkv.registry.sync;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.consulkv.ports.AsyncErrors;
 import org.consulkv.registry.local.CatalogItem;
+import org.consulkv.registry.local.CatalogItem.OfNode;
 import org.consulkv.registry.local.LocalState;
 import org.consulkv.registry.local.SyncPlan.SyncStep;
-import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Executes the steps of one round with limited concurrency. A step that its token does not permit
-/// is only retried by the next full sync, because its result is unlikely to change earlier. A token
-/// that exceeds a rate limit pauses, and the steps of other tokens continue.
+/// Executes the steps of one round with limited concurrency. A step that the servers refuse goes to
+/// [Fallbacks], and a token that exceeds a rate limit pauses. Other steps continue in both cases.
 ///
 /// Threading: guarded by its own lock.
 final class SyncRound {
   private static final Logger LOG = LoggerFactory.getLogger("agent.anti_entropy");
 
-  /// The errors after which other steps may succeed. A full server still accepts removals.
-  private static final List<ErrorKind> ABOUT_ONE_STEP =
-      List.of(ErrorKind.REFUSED, ErrorKind.BAD_REQUEST, ErrorKind.TOO_LARGE, ErrorKind.STORAGE);
-
   private final LocalState state;
   private final AntiEntropy.Catalog catalog;
   private final Queue<SyncStep> waiting;
-  private final Consumer<String> limited;
+  private final Listener listener;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private int inFlight;
   private @Nullable Throwable failure;
 
+  /// Learns of the writes that must be tried later.
+  interface Listener {
+    /// Called for a token whose steps were left out because of a rate limit.
+    void limited(String token);
+
+    /// Called for an item that was refused.
+    ///
+    /// @param isNew false if its previous write was refused too
+    /// @return whether to log a warning
+    boolean refused(boolean isNew);
+  }
+
   private SyncRound(
-      LocalState state,
-      AntiEntropy.Catalog catalog,
-      List<SyncStep> steps,
-      Consumer<String> limited) {
-    this.limited = limited;
+      LocalState state, AntiEntropy.Catalog catalog, List<SyncStep> steps, Listener listener) {
+    this.listener = listener;
     this.state = state;
     this.catalog = catalog;
     waiting = new ArrayDeque<>(steps);
   }
 
-  /// Completes when all steps were tried, with the first failure if there was one.
-  ///
-  /// @param limited receives the tokens whose steps were left out, and must be tried later
+  /// Completes when all steps were tried, or fails with the first error that is about all of them.
   static CompletableFuture<Void> perform(
       LocalState state,
       AntiEntropy.Catalog catalog,
       List<SyncStep> steps,
       int maxConcurrent,
-      Consumer<String> limited) {
-    SyncRound round = new SyncRound(state, catalog, steps, limited);
+      Listener listener) {
+    SyncRound round = new SyncRound(state, catalog, steps, listener);
     for (int i = 0; i < maxConcurrent; i++) {
       round.runSteps();
     }
@@ -69,8 +71,7 @@ final class SyncRound {
   private void runSteps() {
     for (SyncStep step = nextStep(); step != null; step = nextStep()) {
       SyncStep current = step;
-      CompletableFuture<Void> answer =
-          AsyncErrors.attempt(() -> catalog.change(current.command(), current.token()));
+      CompletableFuture<Void> answer = write(current);
       if (!answer.isDone()) {
         AsyncErrors.whenDone(
             answer,
@@ -96,48 +97,76 @@ final class SyncRound {
     return step;
   }
 
-  private void completed(SyncStep step, @Nullable Throwable error) {
-    boolean denied = error != null && isKind(error, ErrorKind.FORBIDDEN);
-    if (error == null) {
-      markSynced(step);
-      for (CatalogItem item : step.covers().keySet()) {
-        LOG.atDebug().addKeyValue(item.kind(), item.id()).log("Synced {}", item.kind());
-      }
-    } else if (denied) {
-      markSynced(step);
-      warning(step, error).log("sync blocked by ACLs");
-    } else {
-      warning(step, error).log("sync failed");
+  private CompletableFuture<Void> write(SyncStep step) {
+    return AsyncErrors.attempt(() -> catalog.change(step.command(), step.token()))
+        .thenRun(() -> step.covers().forEach(this::markSynced))
+        .exceptionallyCompose(error ->
+            Fallbacks.isRefusal(error)
+                ? fallBack(step, error)
+                : CompletableFuture.failedFuture(error));
+  }
+
+  /// If the step included the node, the token may lack only that permission. The other items then
+  /// stay due, and are planned again without it.
+  private CompletableFuture<Void> fallBack(SyncStep step, Throwable refusal) {
+    var fallbacks = new Fallbacks(state, catalog);
+    boolean hasNode = step.covers().keySet().stream().anyMatch(OfNode.class::isInstance);
+    List<CatalogItem> items =
+        step.covers().keySet().stream()
+            .filter(item -> !hasNode || item instanceof OfNode)
+            .sorted(Comparator.comparing(CatalogItem::kind).thenComparing(CatalogItem::id))
+            .toList();
+    CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    for (CatalogItem item : items) {
+      long version = step.version(item);
+      last =
+          last.thenCompose(_ -> fallbacks.write(step, item))
+              .thenAccept(written -> {
+                if (written) {
+                  markSynced(item, version);
+                } else if (listener.refused(state.markRefused(item, version))) {
+                  warnOfRefusal(item, refusal);
+                }
+              });
     }
-    boolean isLimited = error != null && isKind(error, ErrorKind.TOO_MANY_REQUESTS);
+    return last;
+  }
+
+  private static void warnOfRefusal(CatalogItem item, Throwable refusal) {
+    if (Fallbacks.isKind(refusal, ErrorKind.FORBIDDEN)) {
+      warning(List.of(item), refusal).log("sync blocked by ACLs");
+    } else {
+      warning(List.of(item), refusal).log("sync failed");
+    }
+  }
+
+  private void markSynced(CatalogItem item, long version) {
+    state.markSynced(item, version);
+    LOG.atDebug().addKeyValue(item.kind(), item.id()).log("Synced {}", item.kind());
+  }
+
+  private void completed(SyncStep step, @Nullable Throwable error) {
+    if (error != null) {
+      warning(step.covers().keySet(), error).log("sync failed");
+    }
+    boolean isLimited = error != null && Fallbacks.isKind(error, ErrorKind.TOO_MANY_REQUESTS);
     if (isLimited) {
-      limited.accept(step.token());
+      listener.limited(step.token());
     }
     synchronized (this) {
       inFlight--;
       if (isLimited) {
         waiting.removeIf(other -> other.token().equals(step.token()));
-      } else if (error != null && !denied) {
+      } else if (error != null) {
         failure = failure == null ? error : failure;
-        if (ABOUT_ONE_STEP.stream().noneMatch(kind -> isKind(error, kind))) {
-          waiting.clear(); // the others would fail, too, each after its own timeout
-        }
+        waiting.clear(); // the others would fail, too, each after its own timeout
       }
     }
   }
 
-  /// An exception must not leave the step in flight, because the round would never end.
-  private void markSynced(SyncStep step) {
-    AsyncErrors.reporting(() -> state.markSynced(step)).run();
-  }
-
-  private static boolean isKind(Throwable error, ErrorKind kind) {
-    return AsyncErrors.cause(error) instanceof ApiException api && api.kind() == kind;
-  }
-
-  private static LoggingEventBuilder warning(SyncStep step, Throwable error) {
+  private static LoggingEventBuilder warning(Iterable<CatalogItem> items, Throwable error) {
     LoggingEventBuilder warning = LOG.atWarn();
-    for (CatalogItem item : step.covers().keySet()) {
+    for (CatalogItem item : items) {
       warning = warning.addKeyValue(item.kind(), item.id());
     }
     return warning.addKeyValue("error", AsyncErrors.cause(error).getMessage());

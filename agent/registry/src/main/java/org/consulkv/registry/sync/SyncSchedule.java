@@ -1,7 +1,8 @@
 package org.consulkv.registry.sync;
 
 /// Decides which round runs next. One round runs at a time, and requests that arrive meanwhile are
-/// combined. After a failure, only a full sync continues. A step function without time.
+/// combined. A failed round is followed by a full one, but only after a new request, so that an
+/// outage causes no busy loop. A step function without time.
 ///
 /// Threading: guarded by its owner's lock.
 final class SyncSchedule {
@@ -19,6 +20,9 @@ final class SyncSchedule {
 
   /// Called after a local change.
   Next changeOccurred() {
+    if (awaitsRetry()) {
+      return fullSyncDue();
+    }
     partialRequested = true;
     return next();
   }

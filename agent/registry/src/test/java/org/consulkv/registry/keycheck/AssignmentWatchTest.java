@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.keyvalue.keycheck.Assignment;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.state.kv.ExtendedKvCommand.CheckResult;
-import org.consulkv.testkit.time.SeededRandomSource;
 import org.consulkv.testkit.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class AssignmentWatchTest implements KeyCheckClient, AssignmentWatch.Listener {
 
   @Test
   void asksForTheListAgainAfterItsListenerThrew() {
-    try (var watch = new AssignmentWatch(this, time, new SeededRandomSource(1), this)) {
+    try (var watch = new AssignmentWatch(this, time, Backoff.fixed(Duration.ofMillis(200)), this)) {
       watch.start();
       time.advance(Duration.ofSeconds(1));
     }

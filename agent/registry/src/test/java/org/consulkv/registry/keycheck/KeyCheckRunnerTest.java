@@ -11,6 +11,7 @@ import org.consulkv.checks.CheckRunners;
 import org.consulkv.checks.CheckSettings;
 import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.limits.memory.Account;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.keyvalue.keycheck.Assignment;
 import org.consulkv.server.keyvalue.keycheck.AssignmentPage;
 import org.consulkv.testkit.time.SeededRandomSource;
@@ -42,7 +43,8 @@ class KeyCheckRunnerTest {
           Duration.ZERO,
           new Account(30 << 10),
           time,
-          random);
+          random,
+          Backoff.fixed(Duration.ofMillis(200)));
 
   @BeforeEach
   void start() {

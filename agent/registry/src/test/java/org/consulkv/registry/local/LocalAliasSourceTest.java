@@ -16,6 +16,7 @@ import org.consulkv.checks.definition.Probe;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.checks.schedule.AliasSource;
 import org.consulkv.checks.schedule.AliasSource.Aliased;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.server.discovery.catalog.AliasTarget;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -27,7 +28,6 @@ import org.consulkv.state.catalog.CatalogCommand.Register;
 import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
-import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -102,7 +102,7 @@ class LocalAliasSourceTest {
     AliasSource source =
         new LocalAliasSource(
             agent.state,
-            CatalogCheckSource.of(agent.cluster, agent.time, new SeededRandomSource(1)),
+            CatalogCheckSource.of(agent.cluster, agent.time, Backoff.EVERY_SECOND),
             Optional.empty(),
             () -> "",
             agent.time);
@@ -162,11 +162,11 @@ class LocalAliasSourceTest {
             },
             "node1",
             agent.time,
-            new SeededRandomSource(1),
+            Backoff.EVERY_SECOND,
             reported::add)) {
       assertThat(next()).isEmpty();
 
-      agent.time.advance(new SeededRandomSource(1).around(CatalogAliasWatch.RETRY_PAUSE));
+      agent.time.advance(Backoff.EVERY_SECOND.pause(1));
       assertThat(next()).isEqualTo(checks);
     }
   }
@@ -179,7 +179,7 @@ class LocalAliasSourceTest {
             _ -> CompletableFuture.failedFuture(noServers),
             "node2",
             agent.time,
-            new SeededRandomSource(1),
+            Backoff.EVERY_SECOND,
             reported::add)) {
       assertThat(reported).isEmpty(); // the first query fails on this thread
     }

@@ -19,6 +19,7 @@ import org.consulkv.config.definition.ServiceDefinition;
 import org.consulkv.config.definition.ServiceDefinitionReader;
 import org.consulkv.hcl.JsonSyntaxParser;
 import org.consulkv.hcl.SyntaxException;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.registry.sync.AntiEntropy;
 import org.consulkv.registry.sync.NodeCatalog;
 import org.consulkv.registry.sync.RegistryOperations;
@@ -95,7 +96,7 @@ public final class SimulatedAgent {
             randomSource,
             new LocalAliasSource(
                 state,
-                CatalogCheckSource.of(cluster, time, randomSource),
+                CatalogCheckSource.of(cluster, time, Backoff.EVERY_SECOND),
                 Optional.empty(),
                 () -> "",
                 time),

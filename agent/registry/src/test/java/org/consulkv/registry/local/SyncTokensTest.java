@@ -87,7 +87,7 @@ class SyncTokensTest {
   void writesAServiceAgainWhenOnlyItsTokenHasChanged() {
     LocalState state = state(tokens("", "agent", "", true));
     add(state, "a", "denied", Origin.REMOTE);
-    state.steps().forEach(state::markSynced);
+    state.steps().forEach(step -> step.covers().forEach(state::markSynced));
 
     add(state, "a", "permitted", Origin.REMOTE);
 
@@ -102,7 +102,7 @@ class SyncTokensTest {
     state.put(LocalCheck.maintenance("n1", service, "", "other"));
 
     assertThat(used(state)).containsExactly("a:own");
-    state.steps().forEach(state::markSynced);
+    state.steps().forEach(step -> step.covers().forEach(state::markSynced));
     assertThat(used(state)).containsExactly(":other");
   }
 
@@ -110,7 +110,7 @@ class SyncTokensTest {
   void writesMaintenanceFromTheLeaderWithTheTokenOfItsServiceOrNode() {
     LocalState state = state(tokens("default", "agent", "", true));
     add(state, "a", "own", Origin.REMOTE);
-    state.steps().forEach(state::markSynced);
+    state.steps().forEach(step -> step.covers().forEach(state::markSynced));
     Service service = state.service("a").orElseThrow().service();
     state.put(LocalCheck.maintenance("n1", service, "", LocalCheck.FROM_LEADER));
     state.put(LocalCheck.maintenance("n1", null, "", LocalCheck.FROM_LEADER));
@@ -124,7 +124,7 @@ class SyncTokensTest {
     List<SyncStep> first = state.firstSteps();
     assertThat(first).extracting(SyncStep::token).containsExactly("agent");
     assertThat(((Register) first.getFirst().command()).service()).isEmpty();
-    first.forEach(state::markSynced);
+    first.forEach(step -> step.covers().forEach(state::markSynced));
     assertThat(state.firstSteps()).isEmpty();
     assertThat(state.steps())
         .extracting(step -> ((Register) step.command()).skipNodeUpdate())

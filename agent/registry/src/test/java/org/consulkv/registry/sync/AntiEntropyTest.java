@@ -19,6 +19,7 @@ import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.CatalogCommand;
 import org.consulkv.state.catalog.CatalogCommand.Deregister;
 import org.consulkv.state.catalog.CatalogCommand.Register;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Service;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +73,7 @@ class AntiEntropyTest {
       limited.registrations.deregisterService("brief");
     }
     catalog.refuses = false;
-    limited.time.advance(SyncIntervals.DEFAULT.leaderRetry().multipliedBy(2));
+    limited.time.advance(SyncIntervals.DEFAULT.retry());
 
     assertThat(limited.catalogIds()).containsExactly("web");
     assertThat(catalog.changes - before).as("no removal of what was never written").isEqualTo(1);
@@ -81,6 +82,9 @@ class AntiEntropyTest {
   private static final class LimitedCatalog implements AntiEntropy.Catalog {
     private final NodeCatalog catalog;
     private boolean refuses;
+    private boolean unreachable;
+    private boolean denies;
+    private boolean lacksFailCheck;
     private int changes;
 
     LimitedCatalog(NodeCatalog catalog) {
@@ -90,6 +94,12 @@ class AntiEntropyTest {
     @Override
     public CompletableFuture<Void> change(CatalogCommand command, String token) {
       changes++;
+      if (denies) {
+        return CompletableFuture.failedFuture(new ApiException(ErrorKind.FORBIDDEN, "denied"));
+      }
+      if (unreachable) {
+        return lost();
+      }
       return refuses
           ? CompletableFuture.failedFuture(new ApiException(ErrorKind.TOO_MANY_REQUESTS, "limited"))
           : catalog.change(command, token);
@@ -97,7 +107,18 @@ class AntiEntropyTest {
 
     @Override
     public CompletableFuture<CatalogView> view() {
-      return catalog.view();
+      return unreachable ? lost() : catalog.view();
+    }
+
+    @Override
+    public CompletableFuture<Void> fail(Check check) {
+      return lacksFailCheck
+          ? CompletableFuture.failedFuture(ApiException.refused("unknown method"))
+          : catalog.fail(check);
+    }
+
+    private static <T> CompletableFuture<T> lost() {
+      return CompletableFuture.failedFuture(new ApiException(ErrorKind.UNKNOWN_OUTCOME, "lost"));
     }
   }
 
@@ -235,6 +256,92 @@ class AntiEntropyTest {
     agent.log.lead(true);
     agent.time.advance(ofSeconds(7));
     assertThat(agent.catalogIds()).containsExactly("web");
+  }
+
+  @Test
+  void writesAChangeAtOnceAfterAnOutage() {
+    var cutOff = new SimulatedAgent();
+    var catalog = new LimitedCatalog(cutOff.catalog);
+    cutOff.started(Runnable::run, catalog);
+    cutOff.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\",\"Status\":\"passing\"}}");
+    catalog.unreachable = true;
+    cutOff.time.advance(ofMinutes(5));
+    catalog.unreachable = false;
+
+    cutOff.result("service:web", CheckStatus.CRITICAL, "down");
+
+    assertThat(cutOff.catalogCheck("service:web").status()).isEqualTo("critical");
+  }
+
+  @Test
+  void writesTheChangesOfAnOutageWithinSecondsOfItsEnd() {
+    var cutOff = new SimulatedAgent();
+    var catalog = new LimitedCatalog(cutOff.catalog);
+    cutOff.started(Runnable::run, catalog);
+    for (int outage = 1; outage <= 5; outage++) {
+      catalog.unreachable = true;
+      cutOff.service("{\"Name\":\"web" + outage + "\"}");
+      cutOff.time.advance(ofMinutes(outage));
+      catalog.unreachable = false;
+
+      cutOff.time.advance(ofSeconds(3));
+
+      assertThat(cutOff.catalogIds()).hasSize(outage);
+    }
+  }
+
+  @Test
+  void reportsAFailureWhenTheServersHaveBeenUpgraded() {
+    var denied = new SimulatedAgent();
+    var catalog = new LimitedCatalog(denied.catalog);
+    denied.started(Runnable::run, catalog);
+    denied.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\",\"Status\":\"passing\"}}");
+    catalog.denies = true;
+    catalog.lacksFailCheck = true;
+    denied.result("service:web", CheckStatus.CRITICAL, "down");
+    denied.time.advance(ofMinutes(10));
+    assertThat(denied.state.refusedCount()).isOne();
+
+    catalog.lacksFailCheck = false;
+    denied.time.advance(ofSeconds(5));
+
+    assertThat(denied.catalogCheck("service:web").output()).isEqualTo("down");
+    long index = denied.store.snapshot().index();
+    denied.time.advance(ofMinutes(10));
+    assertThat(denied.store.snapshot().index()).as("retries write nothing").isEqualTo(index);
+  }
+
+  /// As after a restart with a saved token that was deleted.
+  @Test
+  void doesNotFailAProbeThatHasNoResultYet() {
+    var denied = new SimulatedAgent();
+    var catalog = new LimitedCatalog(denied.catalog);
+    denied.started(Runnable::run, catalog);
+    denied.service("{\"Name\":\"web\",\"Check\":{\"TCP\":\"127.0.0.1:1\",\"Interval\":\"9h\"}}");
+    denied.runners.stop("service:web");
+    Check passing = denied.catalogCheck("service:web").withResult(Check.PASSING, "");
+    denied.changeCatalog(
+        new Register(denied.state.node(), true, Optional.empty(), List.of(passing)));
+    catalog.denies = true;
+
+    denied.time.advance(FULL_ROUND);
+    assertThat(denied.catalogCheck("service:web").status()).isEqualTo("passing");
+
+    denied.result("service:web", CheckStatus.CRITICAL, "");
+    denied.time.advance(ofSeconds(5));
+    assertThat(denied.catalogCheck("service:web").status()).isEqualTo("critical");
+  }
+
+  @Test
+  void aRefusedServiceDelaysNoOtherChange() {
+    agent.service("{\"Name\":\"web\",\"Check\":{\"TTL\":\"9h\",\"Status\":\"passing\"}}");
+    agent.log.failWith(Reason.STORAGE);
+    agent.service("{\"Name\":\"large\"}");
+    agent.log.failWith(null);
+
+    agent.result("service:web", CheckStatus.CRITICAL, "down");
+
+    assertThat(agent.catalogCheck("service:web").status()).isEqualTo("critical");
   }
 
   @Test

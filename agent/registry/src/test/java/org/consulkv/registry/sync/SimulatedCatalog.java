@@ -7,6 +7,7 @@ import org.consulkv.routing.router.CallOptions;
 import org.consulkv.routing.router.Cluster;
 import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.discovery.catalog.CatalogWrites;
+import org.consulkv.server.discovery.catalog.FailCheck;
 import org.consulkv.server.discovery.catalog.SyncReads;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
@@ -14,6 +15,7 @@ import org.consulkv.server.engine.gateway.Envelope;
 import org.consulkv.server.engine.log.QueryOptions;
 import org.consulkv.state.Indexed;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
 
 /// Connects a simulated agent to the leader. Requests that were sent arrive even if the agent has
 /// ended; without a leader they wait for a while.
@@ -38,6 +40,11 @@ final class SimulatedCatalog implements AntiEntropy.Catalog {
   @Override
   public CompletableFuture<Void> change(CatalogCommand command, String token) {
     return call(leader -> leader.execute(new CatalogWrites.Change(command, true), token));
+  }
+
+  @Override
+  public CompletableFuture<Void> fail(Check check) {
+    return call(leader -> leader.execute(FailCheck.of(check), ""));
   }
 
   private <T> CompletableFuture<T> call(Function<Cluster, CompletableFuture<T>> what) {

@@ -153,7 +153,11 @@ final class SimulatedProcess implements ClusterMembers {
             SyncIntervals.DEFAULT);
     entryWatch =
         CatalogEntryWatch.start(
-            catalog::awaitEntryChange, timers, cluster.randomSource, antiEntropy::syncAll);
+            catalog::awaitEntryChange,
+            timers,
+            cluster.randomSource,
+            SyncIntervals.DEFAULT.backoff(() -> 1, cluster.randomSource),
+            antiEntropy::syncAll);
   }
 
   void register(String service) {

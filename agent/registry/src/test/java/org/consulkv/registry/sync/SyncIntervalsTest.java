@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consulkv.ports.loop.Backoff;
 import org.consulkv.testkit.time.SeededRandomSource;
 import org.junit.jupiter.api.Test;
 
@@ -18,9 +19,10 @@ class SyncIntervalsTest {
 
   @Test
   void boundsTheRateAtWhichALargeClusterRetries() {
-    assertThat(mostPerSecond(() -> intervals.untilServerSync(NODES, random))).isLessThan(450);
-    assertThat(mostPerSecond(() -> intervals.untilRetry(true, NODES, random))).isLessThan(450);
-    assertThat(mostPerSecond(() -> intervals.untilRetry(false, NODES, random))).isLessThan(450);
+    Backoff backoff = intervals.backoff(() -> NODES, random);
+    assertThat(mostPerSecond(() -> backoff.pause(1))).isLessThan(450);
+    assertThat(mostPerSecond(() -> backoff.pause(100))).isLessThan(450);
+    assertThat(mostPerSecond(() -> intervals.untilRefusedRetry(1, NODES, random))).isLessThan(150);
   }
 
   private static long mostPerSecond(Supplier<Duration> pause) {

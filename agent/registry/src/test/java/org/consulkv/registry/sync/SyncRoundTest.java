@@ -23,6 +23,7 @@ import org.consulkv.server.discovery.catalog.CatalogView;
 import org.consulkv.server.engine.error.ApiException;
 import org.consulkv.server.engine.error.ErrorKind;
 import org.consulkv.state.catalog.CatalogCommand;
+import org.consulkv.state.catalog.Check;
 import org.consulkv.state.catalog.Locality;
 import org.consulkv.state.catalog.Node;
 import org.consulkv.state.catalog.Service;
@@ -51,6 +52,20 @@ class SyncRoundTest {
           time,
           new DeferredOutputs(time, new SeededRandomSource(1), Duration.ZERO),
           AgentTokens.DISABLED);
+
+  private final List<String> limited = new ArrayList<>();
+  private final SyncRound.Listener listener =
+      new SyncRound.Listener() {
+        @Override
+        public void limited(String token) {
+          limited.add(token);
+        }
+
+        @Override
+        public boolean refused(boolean isNew) {
+          return isNew;
+        }
+      };
 
   @BeforeEach
   void findAServiceToRemove() {
@@ -90,7 +105,6 @@ class SyncRoundTest {
         Stream.of("a", "a", "b")
             .map(token -> new SyncStep(STEP.command(), STEP.covers(), token))
             .toList();
-    List<String> limited = new ArrayList<>();
 
     CompletableFuture<Void> round =
         SyncRound.perform(
@@ -98,14 +112,14 @@ class SyncRoundTest {
             new FixedAnswerClient(CompletableFuture.failedFuture(refusal)),
             steps,
             1,
-            limited::add);
+            listener);
 
     assertThat(limited).containsExactly("a", "b");
     assertThat(round).succeedsWithin(Duration.ZERO);
   }
 
   private void sync(CompletableFuture<Void> answer) {
-    var _ = SyncRound.perform(state, new FixedAnswerClient(answer), List.of(STEP), 1, _ -> {});
+    var _ = SyncRound.perform(state, new FixedAnswerClient(answer), List.of(STEP), 1, listener);
   }
 
   private void assertLogged(String message, String details) {
@@ -126,6 +140,11 @@ class SyncRoundTest {
 
     @Override
     public CompletableFuture<Void> change(CatalogCommand command, String token) {
+      return answer;
+    }
+
+    @Override
+    public CompletableFuture<Void> fail(Check check) {
       return answer;
     }
   }

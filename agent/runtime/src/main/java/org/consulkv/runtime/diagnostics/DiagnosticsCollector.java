@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,6 +57,7 @@ public final class DiagnosticsCollector implements Diagnostics {
   private final ServerLinks links;
   private final TokenProbe tokens;
   private final CertificateProbe certificates;
+  private final IntSupplier refusedRegistrations;
   private final Optional<DiskProbe> disk;
 
   /// A disk that hangs would pin the carrier of a virtual thread.
@@ -75,13 +77,15 @@ public final class DiagnosticsCollector implements Diagnostics {
       Supplier<ForeignMembers> foreignMembers,
       ServerLinks links,
       TokenProbe tokens,
-      CertificateProbe certificates) {
+      CertificateProbe certificates,
+      IntSupplier refusedRegistrations) {
     this.config = config;
     this.server = server;
     this.foreignMembers = foreignMembers;
     this.links = links;
     this.tokens = tokens;
     this.certificates = certificates;
+    this.refusedRegistrations = refusedRegistrations;
     clock = links.clock();
     startedNanos = clock.nanos();
     disk =
@@ -218,7 +222,8 @@ public final class DiagnosticsCollector implements Diagnostics {
         dnsToken.join(),
         server.map(this::conditions).orElse(List.of()),
         links.cluster().joinError(),
-        ownFaults());
+        ownFaults(),
+        refusedRegistrations.getAsInt());
   }
 
   /// Starts no second read while one hangs.

@@ -16,6 +16,7 @@ import org.consulkv.http.read.ReadHandler;
 import org.consulkv.http.read.ResponseFormat;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -31,7 +32,6 @@ import org.consulkv.state.acl.Policy;
 
 /// `/v1/acl/policy`, `/v1/acl/policies`, `/v1/acl/role` and `/v1/acl/roles`.
 record PolicyRoutes(ReadHandler reading) {
-  private static final Response.HeaderName WARNING = Response.HeaderName.of("X-Consul-Warning");
   private static final Entry<Policy> POLICY =
       new Entry<>(AclJson.POLICY, "Requested policy does not exist: " + AclResolver.NOT_FOUND);
   private static final ResponseFormat<List<Policy>> POLICIES =
@@ -116,7 +116,7 @@ record PolicyRoutes(ReadHandler reading) {
   private static void answerWrite(ApiRequest request, Policy policy) {
     Response reply = request.reply(200);
     for (String warning : PolicyOperations.logWarnings(policy)) {
-      reply.header(WARNING, warning.replaceAll("[^ -~]", "?"));
+      reply.header(Headers.WARNING, warning.replaceAll("[^ -~]", "?"));
     }
     request.json(reply, json -> AclJson.POLICY.write(json, policy));
   }

@@ -10,8 +10,10 @@ import org.consulkv.checks.CheckSettings.Origin;
 import org.consulkv.checks.definition.CheckDefinition;
 import org.consulkv.checks.result.CheckStatus;
 import org.consulkv.http.definition.DefinitionBodyReader;
+import org.consulkv.http.listener.Response;
 import org.consulkv.http.route.ApiRequest;
 import org.consulkv.http.route.Guard;
+import org.consulkv.http.route.Headers;
 import org.consulkv.http.route.Route;
 import org.consulkv.http.route.Routes;
 import org.consulkv.http.schema.ApiType;
@@ -36,6 +38,9 @@ import org.consulkv.state.catalog.Check;
 /// The checks of the local agent: `/v1/agent/checks` and `/v1/agent/check/…`.
 public final class CheckRoutes {
   private static final Set<String> UPDATE_FIELDS = Set.of("Status", "Output");
+  private static final String NOT_WRITTEN =
+      "The servers refuse to update this check in the catalog; register it again with a valid"
+          + " token";
 
   private final LocalState state;
   private final LocalPermissions permissions;
@@ -82,7 +87,8 @@ public final class CheckRoutes {
                     Guard.DECIDED_BY_ENDPOINT,
                     request -> report(request, CheckStatus.PASSING))
                 .describe("passCheck", "Set a TTL check to passing")
-                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT),
+                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
+                .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/check/warn/{id}")
                 .on(
@@ -90,7 +96,8 @@ public final class CheckRoutes {
                     Guard.DECIDED_BY_ENDPOINT,
                     request -> report(request, CheckStatus.WARNING))
                 .describe("warnCheck", "Set a TTL check to warning")
-                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT),
+                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
+                .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/check/fail/{id}")
                 .on(
@@ -98,12 +105,14 @@ public final class CheckRoutes {
                     Guard.DECIDED_BY_ENDPOINT,
                     request -> report(request, CheckStatus.CRITICAL))
                 .describe("failCheck", "Set a TTL check to critical")
-                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT),
+                .takes(Parameter.NOTE, Parameter.PRESENCE, Parameter.WAIT)
+                .documentsHeader("X-Consul-Warning"),
             routes
                 .at("/v1/agent/check/update/{id}")
                 .on("PUT", Guard.DECIDED_BY_ENDPOINT, this::update)
                 .describe("updateCheck", "Set the status and output of a TTL check")
                 .takes(Parameter.PRESENCE, Parameter.WAIT)
+                .documentsHeader("X-Consul-Warning")
                 .documentsBody(ApiType.CHECK_UPDATE))
         .forEach(route -> route.with(Route.Trait.REFUSES_NAMESPACES));
   }
@@ -199,19 +208,30 @@ public final class CheckRoutes {
           () -> heartbeat(request, id, status, output),
           () -> reportLoss(request, id));
     } else {
-      request.follow(heartbeat(request, id, status, output), _ -> request.ok());
+      request.follow(heartbeat(request, id, status, output), _ -> acknowledge(request, id));
     }
+  }
+
+  /// Keeps status 200, because the agent has the new status and retries to write it.
+  private void acknowledge(ApiRequest request, String id) {
+    Response reply = request.reply(200);
+    if (state.isRefused(id)) {
+      reply.header(Headers.WARNING, NOT_WRITTEN);
+    }
+    request.send(reply);
   }
 
   /// Completes when a new status is in the catalog, as [LocalChanges#synced].
   private CompletableFuture<?> heartbeat(
       ApiRequest request, String id, CheckStatus status, String output) {
     Check before = authorize(request, id);
+    boolean hasNewToken = state.heartbeatAuthorized(before, request.token());
     if (!registrations.heartbeat(id, status, output)) {
       throw new ApiException(
           ErrorKind.REFUSED, "CheckID " + Quoting.go(id) + " does not have associated TTL");
     }
-    return before.status().equals(status.text())
+    boolean isRetried = hasNewToken && state.retryIfRefused(id);
+    return before.status().equals(status.text()) && !isRetried
         ? CompletableFuture.completedFuture(null)
         : changes.synced();
   }

@@ -97,7 +97,8 @@ public record DoctorRoutes(Diagnostics diagnostics) {
           .field("DNSToken")
           .field("Conditions", CONDITION.list())
           .field("JoinError")
-          .field("Faults");
+          .field("Faults")
+          .field("RefusedRegistrations");
   private static final JsonMapping<ServerDiagnostics> SERVER =
       JsonMapping.of(ServerDiagnostics.class)
           .field("Node")

@@ -96,6 +96,13 @@ final class Diagnosis {
       }
       protection(node, agent.object("Protection"));
       token(Problem.AGENT_TOKEN, agent, "AgentToken", "node:write for its node");
+      long refused = agent.number("RefusedRegistrations");
+      if (refused > 0) {
+        report.add(
+            WARNING,
+            Problem.REGISTRATION_REFUSED,
+            node + ": refused services and checks: " + refused);
+      }
       for (Fact certificate : agent.objects("Certificates")) {
         certificate(node, certificate, agent.number("TimeMillis"));
       }

@@ -178,6 +178,12 @@ enum Problem {
       Run "consul acl token create -node-identity=NODE:DATACENTER", and put the secret into \
       acl.tokens.agent of that agent.\
       """),
+  REGISTRATION_REFUSED(
+      "The servers refuse services or checks of an agent, so the catalog is out of date",
+      """
+      The agent's log names them and the reason, with "sync blocked by ACLs" or "sync failed". If \
+      their token was deleted, register them again with one that has service:write.\
+      """),
   DNS_TOKEN(
       "DNS finds no services, because its token may not read them",
       """

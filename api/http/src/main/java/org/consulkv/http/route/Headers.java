@@ -30,6 +30,9 @@ public final class Headers {
   public static final HeaderName CONTENT_HASH = HeaderName.of("X-Consul-Contenthash");
   public static final HeaderName REASON = HeaderName.of("X-Consul-Reason");
 
+  /// Reports a problem with a request that has succeeded.
+  public static final HeaderName WARNING = HeaderName.of("X-Consul-Warning");
+
   public static final HeaderName LOCATION = HeaderName.of("Location");
 
   public static final byte[] JSON = line("Content-Type: application/json");

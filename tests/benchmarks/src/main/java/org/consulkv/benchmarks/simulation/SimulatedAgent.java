@@ -127,7 +127,11 @@ final class SimulatedAgent {
             SyncIntervals.DEFAULT);
     var _ =
         CatalogEntryWatch.start(
-            catalog::awaitEntryChange, timers, network.random, antiEntropy::syncAll);
+            catalog::awaitEntryChange,
+            timers,
+            network.random,
+            SyncIntervals.DEFAULT.backoff(() -> view.get().alive.cardinality(), network.random),
+            antiEntropy::syncAll);
   }
 
   /// All steps of the operations run on the simulation's thread.

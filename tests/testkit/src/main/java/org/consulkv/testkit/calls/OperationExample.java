@@ -24,7 +24,8 @@ public record OperationExample(
 
   /// The caller of a test, and the data of its server, which has the service `web`. In
   /// `RpcPermissionsTest`, its instance has the address 10.0.0.9, the prepared query `q` finds it,
-  /// its check and the keys contain the word `protected`, and the key `beating` has a TTL check.
+  /// its check and the keys contain the word `protected`, the key `beating` has a TTL check, and
+  /// the service `failing` has a check of the same name.
   ///
   /// @param node a node with an instance of `web`
   /// @param instance the id of that instance
@@ -56,6 +57,8 @@ public record OperationExample(
                   1);
           case "catalog.coordinate" ->
               action(ownNode, "", 1, Message.of(1, node, 3, origin()), 2, 1);
+          case "catalog.fail-check" ->
+              action(ownNode, "", 1, node, 2, "failing", 3, "failing", 4, "output");
           case "catalog.held" -> action("", "", 1, "web");
           case "catalog.datacenters" -> action("", "");
           case "catalog.instances" -> read(READ, ADDRESS, 1, "web", 3, node);

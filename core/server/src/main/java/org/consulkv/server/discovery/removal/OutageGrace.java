@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class OutageGrace {
   private static final Logger LOG = LoggerFactory.getLogger(OutageGrace.class);
 
-  /// An agent finds the servers again within 30 s, and repeats a failed sync within 30 s.
+  /// An agent finds the servers again within 30 s, and then repeats a failed sync within seconds.
   private static final Duration MIN_PERIOD = Duration.ofMinutes(1);
 
   /// Agents spread their retries over this time for each member.
